@@ -77,7 +77,8 @@ try {
     http::client http_client{daemon.executor()};
     billing::payment_worker payment_worker{
         daemon.executor(), db, daemon.keys(), make_providers(http_client, db, settings), settings.site_url};
-    // SIGUSR1 runs only timers. Through this one it also reaches the payments that a step of the clock has made due.
+    // SIGUSR1 runs all timers, but no worker loops. This timer passes the signal on to the payment worker, so that it
+    // finds the work that has become due after the clock was moved.
     daemon.run_periodically(std::chrono::hours(1), "wake-payments", [&payment_worker]() -> async::task<void> {
         payment_worker.wake();
         co_return;

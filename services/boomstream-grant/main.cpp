@@ -46,7 +46,8 @@ try {
     daemon.run_periodically(15s, "report", [&] { return report_health(context); });
     daemon.run_when(
         video_metadata_is_due, "fetch-video-metadata", [&] { return video_metadata.start_next_batch(); });
-    // Stale counts tell Health that events do not arrive (v_stopped_unlocking).
+    // The counts are left to go stale while the broker is down, which is how the Health page learns that unlocking has
+    // stopped (v_stopped_unlocking).
     daemon.run_when(video_count_is_due, "count-video-students", [&]() -> async::task<void> {
         if (daemon.is_broker_healthy())
             co_await update_student_counts(context);

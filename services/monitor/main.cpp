@@ -62,7 +62,7 @@ try {
         [&config](runtime::environment& env) { config = read_config(env); }};
     auto& database = daemon.database();
     http::client http_client{daemon.executor()};
-    async::thread_pool thread_pool{{"broker", 1, 4}};
+    async::thread_pool thread_pool{{.name = "broker", .threads = 1, .queue = 4}};
 
     monitor::status_monitor status_monitor{database, http_client, config.canary.gateway_url, unlock_target};
     monitor::queue_monitor queue_monitor{database, thread_pool, daemon.configuration().broker};

@@ -22,7 +22,7 @@ config read_config(runtime::environment& env)
     out.sign_in_client_id = env.text("STEPIK_LOGIN_CLIENT_ID",
         "Stepik sign-in: client ID (authorization-code grant); empty: disabled", "");
     out.sign_in_client_secret =
-        env.secret("STEPIK_LOGIN_CLIENT_SECRET", "Stepik sign-in: client secret", false);
+        env.secret("STEPIK_LOGIN_CLIENT_SECRET", "Stepik sign-in: client secret", /*required=*/false);
     if (out.sign_in_client_id.empty() != out.sign_in_client_secret.empty())
         env.add_error("STEPIK_LOGIN_CLIENT_ID and STEPIK_LOGIN_CLIENT_SECRET must be set together");
     env.reject_known_secrets({out.stepik_url});

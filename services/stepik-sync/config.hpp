@@ -17,7 +17,7 @@ struct config
     base::secret sign_in_client_secret;
     double requests_per_second = 2;
     int concurrency = 2;
-    std::optional<int> sweep_interval_seconds; // the explicit setting
+    std::optional<int> sweep_interval_seconds; // STEPIK_SWEEP_SECONDS; empty: the polling policy decides
     std::chrono::seconds sweep_every{300}; // the longest interval; backoffs and health checks scale with it
 };
 

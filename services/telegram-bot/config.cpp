@@ -91,8 +91,8 @@ void read_bot_settings(runtime::environment& env, config& out, const std::string
 
 void read_bots(runtime::environment& env, config& out)
 {
-    read_bot_settings(env, out, "main", "the bot", false);
-    read_bot_settings(env, out, "video", "the video bot", false);
+    read_bot_settings(env, out, "main", "the bot", /*required=*/false);
+    read_bot_settings(env, out, "video", "the video bot", /*required=*/false);
     const auto names = env.text("TELEGRAM_BOTS",
         "comma-separated names of additional bots; 'dev' is configured by TELEGRAM_BOT_DEV_TOKEN, "
         "…_COURSES and …_WEBHOOK_URL",
@@ -107,7 +107,7 @@ void read_bots(runtime::environment& env, config& out)
             continue;
         }
         bot_names.push_back(name);
-        read_bot_settings(env, out, name, "the bot '" + name + "'", true);
+        read_bot_settings(env, out, name, "the bot '" + name + "'", /*required=*/true);
     }
     for (std::size_t i = 0; i < out.bots.size(); ++i)
         for (std::size_t j = 0; j < i; ++j)

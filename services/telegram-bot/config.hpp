@@ -38,8 +38,8 @@ struct config
     coursegate::site::inner_settings inner; // the pages and the API of broadcasts
 };
 
-// Errors are collected in `env`; the caller ends with env.throw_if_errors(), which throws one base::bad_configuration naming
-// all.
+// Errors are collected in `env`; the caller ends with env.throw_if_errors(), which throws one base::bad_configuration
+// naming all.
 config read_config(runtime::environment& env);
 
 } // namespace coursegate::telegram_bot

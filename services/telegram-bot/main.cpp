@@ -27,7 +27,7 @@ try {
     // What the handlers share.
     const texts::catalogue catalogue;
     api_clients clients{executor, config};
-    courses::snapshot_loader snapshot_loader{executor, daemon.database(), 100, 1};
+    courses::snapshot_loader snapshot_loader{executor, daemon.database(), /*batch_size=*/100, /*at_once=*/1};
     bot_context context{
         .db = daemon.database(),
         .gateway = clients.gateway,

@@ -46,8 +46,8 @@ bool is_daemon_name(std::string_view text)
 std::vector<daemon_token> read_daemons(runtime::environment& env)
 {
     constexpr std::string_view separators = ", \t\r\n";
-    const auto setting =
-        env.secret("DAEMON_TOKENS", "each daemon's GATEWAY_TOKEN: telegram-bot:<token>, …", false);
+    const auto setting = env.secret(
+        "DAEMON_TOKENS", "each daemon's GATEWAY_TOKEN: telegram-bot:<token>, …", /*required=*/false);
     const std::string_view text = setting.expose();
     std::vector<daemon_token> out;
     int number = 0;
@@ -126,8 +126,8 @@ std::vector<std::string> read_proxies(runtime::environment& env)
             const http::trusted_proxies known({entry});
             out.push_back(std::move(entry));
         }
-        catch (const std::invalid_argument& no) {
-            env.add_error(std::string("TRUSTED_PROXIES: ") + no.what());
+        catch (const std::invalid_argument& rejection) {
+            env.add_error(std::string("TRUSTED_PROXIES: ") + rejection.what());
         }
     }
     return out;
@@ -140,8 +140,9 @@ std::optional<course_settings> read_course_settings(runtime::environment& env)
         std::numeric_limits<std::int64_t>::max(), 0);
     const auto client_id = env.text("STEPIK_CLIENT_ID", "Stepik client ID for STEPIK_COURSE_ID", "");
     const auto client_secret =
-        env.secret("STEPIK_CLIENT_SECRET", "Stepik client secret for STEPIK_COURSE_ID", false);
-    const auto api_key = env.secret("BOOMSTREAM_API_KEY", "Boomstream API key for STEPIK_COURSE_ID", false);
+        env.secret("STEPIK_CLIENT_SECRET", "Stepik client secret for STEPIK_COURSE_ID", /*required=*/false);
+    const auto api_key =
+        env.secret("BOOMSTREAM_API_KEY", "Boomstream API key for STEPIK_COURSE_ID", /*required=*/false);
     const auto subscription =
         env.text("BOOMSTREAM_SUBSCRIPTION", "default Boomstream subscription for STEPIK_COURSE_ID", "");
 
@@ -179,8 +180,8 @@ oidc_settings read_provider(runtime::environment& env, const std::string& prefix
     oidc_settings out;
     out.client_id =
         env.text(prefix + "_CLIENT_ID", "sign-in with " + provider_name + ": client ID; empty: disabled", "");
-    out.client_secret =
-        env.secret(prefix + "_CLIENT_SECRET", "sign-in with " + provider_name + ": client secret", false);
+    out.client_secret = env.secret(
+        prefix + "_CLIENT_SECRET", "sign-in with " + provider_name + ": client secret", /*required=*/false);
     out.issuer = env.url(prefix + "_ISSUER", "for tests: OpenID Connect issuer of " + provider_name, issuer);
     if (out.client_id.empty() != out.client_secret.empty())
         env.add_error(prefix + "_CLIENT_ID and " + prefix + "_CLIENT_SECRET must be set together");
@@ -193,7 +194,8 @@ std::vector<base::secret> read_other_bots(runtime::environment& env)
     std::vector<base::secret> out;
     const auto add = [&](const std::string& prefix, const std::string& bot_description) {
         auto token = runtime::read_bot_token(env, prefix + "_TOKEN",
-            "token of " + bot_description + ", whose users can also sign in to the Mini App", false);
+            "token of " + bot_description + ", whose users can also sign in to the Mini App",
+            /*required=*/false);
         if (!token.empty())
             out.push_back(std::move(token));
     };
@@ -244,7 +246,8 @@ provider_settings read_providers(runtime::environment& env, const std::string& s
     if (!telegram.client_id.empty())
         out.telegram = telegram;
     out.telegram_bot_token = runtime::read_bot_token(env, "TELEGRAM_BOT_TOKEN",
-        "token of the bot whose login widget, login_url buttons and Mini App sign people in", false);
+        "token of the bot whose login widget, login_url buttons and Mini App sign people in",
+        /*required=*/false);
     out.other_bot_tokens = read_other_bots(env);
     out.telegram_web_url =
         env.url("TELEGRAM_WEB_URL", "for tests: URL of Telegram Web, which may embed the Mini App in a frame",
@@ -260,7 +263,8 @@ provider_settings read_providers(runtime::environment& env, const std::string& s
     stepik_login_settings stepik;
     stepik.client_id = env.text("STEPIK_LOGIN_CLIENT_ID",
         "Stepik sign-in: client ID (authorization-code grant); empty: disabled", "");
-    stepik.client_secret = env.secret("STEPIK_LOGIN_CLIENT_SECRET", "Stepik sign-in: client secret", false);
+    stepik.client_secret =
+        env.secret("STEPIK_LOGIN_CLIENT_SECRET", "Stepik sign-in: client secret", /*required=*/false);
     stepik.url = stepik_url;
     // compose.yaml defaults to the sandbox's application, which the real Stepik does not know.
     if (stepik.client_id == "sandbox-client" && stepik_url.starts_with("https://")) {

@@ -26,7 +26,7 @@ struct config
     std::optional<course_settings> environment_course{};
     std::string play_url;                 // without a slash at its end
     std::string probe_play_url;           // where this daemon reaches the player
-    std::string media_url;                // the same; may be empty
+    std::string media_url;                // of the live stream edge servers; empty: the site's own URL
     provider_settings providers;          // identity providers for sign-in
     std::optional<mail::settings> mail{}; // password sign-in needs it
     std::string stepik_url;               // for checking a course's keys when they are entered

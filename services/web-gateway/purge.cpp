@@ -32,13 +32,14 @@ namespace {
 
 constexpr int purge_batch_size = 5000;
 
-async::task<void> purge_in_batches(db::pool& db, std::string kind, int (*forget)(db::transaction&, int))
+async::task<void> purge_in_batches(db::pool& db, std::string kind, int (*purge_batch)(db::transaction&, int))
 {
     int total = 0;
-    int gone = purge_batch_size;
-    while (gone == purge_batch_size) {
-        gone = co_await db.transact([&](db::transaction& tx) { return forget(tx, purge_batch_size); });
-        total += gone;
+    int deleted = purge_batch_size;
+    while (deleted == purge_batch_size) {
+        deleted =
+            co_await db.transact([&](db::transaction& tx) { return purge_batch(tx, purge_batch_size); });
+        total += deleted;
     }
     if (total > 0)
         log::info("purged old rows", {{"kind", kind}, {"rows", total}});

@@ -1,7 +1,5 @@
-// The hourly job that deletes expired rows: events and requests after 30 days, idempotency keys after 24 h, sessions
-// when they have expired, failed sign-ins after the hour in which they count, links to videos an hour after they
-// expire, imports a day after the upload, emails a day after they were written, and the links in emails when they are
-// too old.
+// The hourly job that deletes expired rows. purge.cpp lists the kinds, and each kind's purge function has its retention
+// period.
 #pragma once
 
 #include "coursegate/async/task.hpp"

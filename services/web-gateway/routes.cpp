@@ -174,7 +174,7 @@ async::task<http::response> run_public_page_handler(
     return with_own_not_found_page(site, request, run_in_database_share(site, request, render));
 }
 
-// Only the deep check reads the database. A platform's probe of the process must not wait for a turn.
+// Only the deep check reads the database. A platform's liveness probe must not queue for a database connection.
 async::task<http::response> run_health_check(gateway& site, http::request& request)
 {
     return request.query.get("deep") ? run_public_page_handler(site, request, health_check)
@@ -200,27 +200,31 @@ async::task<http::response> on_site_host(gateway& app, http::request& request)
 std::vector<http::route> routes(gateway& app)
 {
     using namespace api_scope;
-    // Accepts the admin token, and personal keys that have `scope` and whose owner satisfies `over`. For a
+    // Accepts the admin token, and personal keys that have `scope` and whose owner satisfies `required_access`. For a
     // member of a team, the courses count where the member holds `required_right`.
-    const auto tools = [&app](std::string_view scope, access_level over, right required_right,
+    const auto tools = [&app](std::string_view scope, access_level required_access, right required_right,
                            api_handler handler) {
-        return with_api_auth(app, {scope, over, false, required_right}, handler);
+        return with_api_auth(
+            app, {scope, required_access, /*has_external_effects=*/false, required_right}, handler);
     };
     const auto admin = [&app](api_handler handler) { return with_api_auth(app, {}, handler); };
     const auto daemons = [&app](api_handler handler) {
         return with_api_auth(app, {me, access_level::daemons}, handler);
     };
+    // For routes that need no authentication.
     const auto open = [&app](public_page_handler page) {
         return route_target(
             [&app, page](http::request& request) { return run_public_page_handler(app, request, page); },
             anonymous_body_limit);
     };
-    const auto guessed = [&app](public_page_handler page) {
+    // For public forms that check a credential. Their rate limiting may queue a request, so they have a longer
+    // deadline.
+    const auto sign_in_form_route = [&app](public_page_handler page) {
         return route_target(
             [&app, page](http::request& request) { return run_public_page_handler(app, request, page); },
             anonymous_body_limit, sign_in_deadline);
     };
-    // Takes no turn, so it is served also while the database is slow.
+    // For public routes that read no database. They do not queue for it, so they are served even while it is slow.
     const auto from_memory = [&app](public_page_handler page) {
         return route_target(
             [&app, page](
@@ -381,7 +385,8 @@ std::vector<http::route> routes(gateway& app)
         {"GET", "/v1/dead-letters/{queue}",
             tools(read, access_level::any_staff, right::owner, preview_dead_letters_route)},
         {"POST", "/v1/dead-letters/{queue}",
-            with_api_auth(app, {grants, access_level::any_staff, true}, redrive_route)},
+            with_api_auth(
+                app, {grants, access_level::any_staff, /*has_external_effects=*/true}, redrive_route)},
         {"GET", "/v1/redrives/{redrive_id}",
             tools(read, access_level::any_staff, right::owner, redrive_result_route)},
 
@@ -402,8 +407,6 @@ std::vector<http::route> routes(gateway& app)
             tools(read, access_level::course_staff, right::students, segment_students_route)},
         {"GET", "/v1/students/csv", tools(read, access_level::any_staff, right::exports, students_csv_route)},
         {"GET", "/v1/audit-log", tools(read, access_level::any_staff, right::owner, audit_log_route)},
-
-        // Event delivery to API clients
 
         // A person's own account: by API key or, for reads, by session
         {"GET", "/v1/me", with_user_api_auth(app, my_account_route)},
@@ -686,8 +689,8 @@ std::vector<http::route> routes(gateway& app)
 
         // Signing in
         {"GET", "/login", open(on_site_host<sign_in_start::form, login_page>)},
-        {"POST", "/login", guessed(login_form)},
-        {"POST", "/login/email", guessed(send_email_code_form)},
+        {"POST", "/login", sign_in_form_route(login_form)},
+        {"POST", "/login/email", sign_in_form_route(send_email_code_form)},
         {"GET", "/login/email", open(email_code_page)},
         {"POST", "/login/email/code", open(email_code_form)},
         {"GET", "/login/email/link", open(email_link_page)},
@@ -707,9 +710,9 @@ std::vector<http::route> routes(gateway& app)
         {"POST", "/login/reauthenticate/email", with_session_auth(app, reauth_email_form)},
         {"GET", "/login/resume", with_session_auth(app, resume_after_reauth_page)},
         {"GET", "/login/password", open(on_site_host<sign_in_start::form, password_sign_in_page>)},
-        {"POST", "/login/password", guessed(password_sign_in_form)},
+        {"POST", "/login/password", sign_in_form_route(password_sign_in_form)},
         {"GET", "/login/password/email", open(password_reset_page)},
-        {"POST", "/login/password/email", guessed(password_reset_form)},
+        {"POST", "/login/password/email", sign_in_form_route(password_reset_form)},
         {"GET", "/login/password/set", open(set_password_page)},
         {"POST", "/login/password/set", open(set_password_form)},
         {"GET", "/profile/password", with_session_auth(app, change_password_page)},

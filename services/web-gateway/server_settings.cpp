@@ -17,7 +17,7 @@ http::server_settings make_server_settings(gateway& app, const config& cfg, cons
     out.metrics_name = "api";
     out.trusted_proxies = cfg.trusted_proxies;
     out.max_connections = cfg.max_connections;
-    // This is enough for a school behind one address.
+    // High enough for a whole school behind one NAT, while one address can take at most a third of the connections.
     out.connections_per_address = std::min<std::size_t>(2'000, cfg.max_connections / 3);
     out.query_fields = 100;
     out.plain_cookies =

@@ -1,6 +1,7 @@
-// Measures the cost of a purchase, without pages:  bench_purchases PORT PRODUCT CODE
-// GET /buy: someone new orders the product by the promo code, by a provider that has the money at once. DATABASE_URL:
-// billing's own.
+// Measures the cost of a purchase, without rendering any page. Usage: bench_purchases PORT PRODUCT CODE
+//
+// Each GET /buy places an order for PRODUCT with the promo code CODE as a new buyer, and pays it through a fake
+// provider. DATABASE_URL must name billing's database login.
 #include "clients/payment_provider.hpp"
 #include "handlers/payment_worker.hpp"
 #include "storage/orders/orders.hpp"
@@ -22,6 +23,7 @@ using namespace coursegate::billing;
 
 namespace {
 
+// Reports every payment as succeeded at once, so that only billing's own work is measured.
 class instant_payment_provider final : public provider
 {
 public:
@@ -63,15 +65,15 @@ public:
 struct purchase_handler
 {
     db::pool& database;
-    payment_worker& money;
-    const base::uuid product;
+    payment_worker& worker;
+    const base::uuid product_id;
     const std::string code;
 
     async::task<http::response> operator()(http::request&) const
     {
         order_input input;
         input.order_id = base::new_uuid();
-        input.product_id = product;
+        input.product_id = product_id;
         input.user_id = base::new_uuid();
         input.email = "buyer@example.org";
         input.code = code;
@@ -79,8 +81,8 @@ struct purchase_handler
         const auto placed =
             co_await database.transact([&](db::transaction& tx) { return place_order(tx, input); });
         if (!placed.payment_id)
-            co_return http::response::error(409, "refused", "The order did not come to be.");
-        co_await money.poll_payment_now(*placed.payment_id);
+            co_return http::response::error(409, "refused", "The order was rejected, or needs no payment.");
+        co_await worker.poll_payment_now(*placed.payment_id);
         co_return http::response::json(200, {{"order", placed.order.number}});
     }
 };
@@ -97,9 +99,9 @@ int main(int argc, char** argv)
     db_settings.search_path = "billing";
     db::pool db(loop.get_executor(), db_settings);
     const base::keyring keys(base::secret(base::to_base64(std::string(32, 'k'))));
-    providers all;
-    all.push_back(std::make_unique<instant_payment_provider>());
-    payment_worker money(loop.get_executor(), db, keys, std::move(all), "");
+    providers fake_providers;
+    fake_providers.push_back(std::make_unique<instant_payment_provider>());
+    payment_worker worker(loop.get_executor(), db, keys, std::move(fake_providers), /*site_url=*/"");
 
     http::server_settings settings;
     settings.port = std::atoi(argv[1]);
@@ -107,7 +109,7 @@ int main(int argc, char** argv)
     http::route buy;
     buy.method = "GET";
     buy.pattern = "/buy";
-    buy.handler = purchase_handler{db, money, base::parse_uuid(argv[2]).value(), argv[3]};
+    buy.handler = purchase_handler{db, worker, base::parse_uuid(argv[2]).value(), argv[3]};
     http::server server(loop.get_executor(), settings, {buy});
     boost::asio::co_spawn(loop, db.start(), boost::asio::detached);
     boost::asio::co_spawn(loop, server.start(), boost::asio::detached);

@@ -25,31 +25,31 @@ async function waitForStyles(page) {
   await page.waitForFunction(isStyled, null, { polling: 50, timeout: 120_000 });
 }
 
-// `others`: selectors of third-party content. `rules`: all that axe has, or what its option runOnly says.
-export async function assertAccessible(page, what, { others = [], rules = {} } = {}) {
+// `label` begins the error message. `exclude`: selectors of third-party content. `axeOptions`: by default, all rules run.
+export async function assertAccessible(page, label, { exclude = [], axeOptions = {} } = {}) {
   await waitForStyles(page);
   await addLoader(page);
-  const violations = await page.evaluate(async ([not, only]) => {
+  const violations = await page.evaluate(async ([selectors, options]) => {
     if (!globalThis.axe) loadAxe();
-    return (await axe.run({ exclude: not.map((one) => [one]) }, { ...only, resultTypes: ['violations'] })).violations;
-  }, [others, rules]);
+    return (await axe.run({ exclude: selectors.map((selector) => [selector]) }, { ...options, resultTypes: ['violations'] })).violations;
+  }, [exclude, axeOptions]);
   if (violations.length > 0) {
-    throw new Error(`${what}:\n` + violations.map((v) =>
+    throw new Error(`${label}:\n` + violations.map((v) =>
       `${v.id}: ${v.help}\n${v.nodes.map((n) => `  ${n.html}\n  ${n.failureSummary}`).join('\n')}`).join('\n'));
   }
 }
 
 // All rules in the light theme, and the colors in the dark one.
-export async function assertAccessibleInBothThemes(page, what, others = []) {
+export async function assertAccessibleInBothThemes(page, label, exclude = []) {
   await page.emulateMedia({ colorScheme: 'dark' });
-  await assertAccessible(page, `${what}, dark`, { others, rules: colorRules });
+  await assertAccessible(page, `${label}, dark`, { exclude, axeOptions: colorRules });
   await page.emulateMedia({ colorScheme: 'light' });
-  await assertAccessible(page, what, { others });
+  await assertAccessible(page, label, { exclude });
 }
 
 // Checks a screen of browser.mjs in its theme. Colors do not depend on width, so only the desktop checks both themes.
-export async function assertAccessibleOn(screen, page, what, others = []) {
-  if (screen === 'desk') return assertAccessibleInBothThemes(page, `${screen}, ${what}`, others);
+export async function assertAccessibleOn(screen, page, label, exclude = []) {
+  if (screen === 'desk') return assertAccessibleInBothThemes(page, `${screen}, ${label}`, exclude);
   await page.emulateMedia({ colorScheme: 'dark' });
-  await assertAccessible(page, `${screen}, ${what}`, { others });
+  await assertAccessible(page, `${screen}, ${label}`, { exclude });
 }

@@ -211,7 +211,7 @@ try {
       for (const theme of ['dark', 'light']) {
         await postTelegramEvent(page, 'theme_changed', { theme_params: themes[theme] });
         await frame.locator(`html[data-scheme=${theme}]`).waitFor();
-        await assertAccessible(frame, `${name}, ${theme}`, theme === 'light' ? { rules: colorRules } : {});
+        await assertAccessible(frame, `${name}, ${theme}`, theme === 'light' ? { axeOptions: colorRules } : {});
         await page.screenshot({ path: `${images}/mini_app-${screen}-${theme}-${name}.png`, scale: 'css' });
       }
       const wider = await frame.evaluate(() => document.scrollingElement.scrollWidth - window.innerWidth);

@@ -20,7 +20,7 @@ async function assertFaultsAreDetected(page) {
 async function checkPage(page, url) {
   const shownTabs = await page.locator('nav.bar a').evaluateAll((links) => links.map((link) => link.pathname));
   if (shownTabs.join() !== tabs.join()) faults.push(`${url}: the tabs are ${shownTabs}`);
-  if (isThorough) await assertAccessible(page, url, { others: ['iframe'] }).catch((error) => faults.push(error.message));
+  if (isThorough) await assertAccessible(page, url, { exclude: ['iframe'] }).catch((error) => faults.push(error.message));
   for (const state of ['as it opens', 'expanded']) {
     for (const width of widths) {
       await page.setViewportSize({ width, height: 844 });

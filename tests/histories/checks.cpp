@@ -26,7 +26,8 @@ std::string describe(const model& school, const shown_video& shown)
     return describe(school, shown.account, shown.lesson, shown.video);
 }
 
-// Closures and the end of a course need no daemon. Everything else needs it, but does not wait for Boomstream.
+// A closure or the end of a course must hide a video even while the daemon is down. Any other reason hides it once the
+// daemon has run, even if Boomstream is down.
 void check_is_earned(const model& school, const shown_video& shown)
 {
     if (school.is_daemon_running ? school.expect(shown.account, shown.lesson) == expectation::locked
@@ -52,7 +53,7 @@ bool has_had_course(const model& school, account_id account, course_name course)
     });
 }
 
-// An outage of a key takes nothing from a student who is only in its course.
+// A course with a dead key may lose a shared buyer to the other course, but only for a student who is in both.
 bool may_yield_to_working_key(
     const model& school, std::optional<course_name> dead_before, account_id account, lesson_name lesson)
 {

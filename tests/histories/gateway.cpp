@@ -80,7 +80,7 @@ void save_videos(db::transaction& tx, const model& school, lesson_name lesson)
             row.subscription_code = word_of(*part.subscription);
     }
     const auto course = load_course(tx, course_of(lesson));
-    if (web::put_media(tx, administrator(), course, rows, id_of(lesson), false).first_refused())
+    if (web::put_media(tx, administrator(), course, rows, id_of(lesson), /*dry_run=*/false).first_refused())
         throw std::runtime_error("the site has refused the videos");
 }
 

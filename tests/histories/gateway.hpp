@@ -21,7 +21,7 @@ struct shown_video
     bool awaits_call = false; // The page knows that Boomstream does not accept the code yet.
 };
 
-// What Health has to go by.
+// The facts behind the page Health.
 struct health_report
 {
     struct waiting_lesson

@@ -48,7 +48,7 @@ void grant_daemon::pass_time(std::chrono::seconds elapsed)
 {
     for (auto& event : queued_)
         event.time -= elapsed;
-    settings_.emplace(); // They are cached for a minute.
+    settings_.emplace(); // The daemon caches course settings for a minute.
     has_time_passed_ = true;
 }
 

@@ -17,9 +17,9 @@ using moment = std::chrono::minutes; // since the history began
 using account_id = std::size_t;      // an index of model::accounts
 using request_id = std::size_t;      // an index of model::requests
 
-// Each step of an outage takes so long, so that failed calls are retried.
+// Each step of an outage takes this long, so that failed calls are retried.
 inline constexpr std::chrono::minutes retry_delay{20};
-// A student's own date is so much later than a course's date of the same name, so that the two never tie.
+// A student's own date is this much later than a course's date of the same name, so that the two never tie.
 inline constexpr std::chrono::minutes own_date_offset{10};
 
 struct video_part
@@ -150,7 +150,7 @@ struct model
     bool is_daemon_running = true;
     std::optional<outage> boomstream_outage;
     int key_number = 0;                     // of the Boomstream project
-    std::optional<course_name> dead_course; // it has the former key
+    std::optional<course_name> dead_course; // it still has the former key, which is called a dead key
     bool may_have_failed_calls = false;
     std::optional<same_email_rule> same_email;
 };

@@ -22,8 +22,9 @@ struct access_oracle
         const auto& course = school.courses.at(course_of(lesson));
         const bool has_stepik_id = school.stepik_owner == account;
         const auto on_stepik = [&](bool is_met) {
-            return is_met && has_stepik_id && course.joined_at ? unlock_list{{account, lesson, true}}
-                                                               : unlock_list{};
+            return is_met && has_stepik_id && course.joined_at
+                       ? unlock_list{{account, lesson, /*follows_stepik_id=*/true}}
+                       : unlock_list{};
         };
         if ((facts.date && !school.has_passed(facts.date)) || (has_stepik_id && course.has_left))
             return {};
@@ -63,7 +64,8 @@ struct access_oracle
         return out;
     }
 
-    // The documents do not say whether a lesson leads on that is also bought, or is unlocked manually without a video.
+    // The documents do not say whether a lesson unlocks the next one if it is also bought, or was unlocked manually and
+    // has no video.
     bool certainly_counts(const unlock& reason) const
     {
         return purchases_of(reason.lesson).empty() &&
@@ -138,7 +140,8 @@ struct access_oracle
         return !all.empty() && !(school.courses.at(course).is_paused && is_new(lesson));
     }
 
-    // A pause holds back new lessons (114). The documents do not say whether one is new that the account has lost.
+    // A pause holds back new lessons (114). The documents do not say whether a lesson that the account has lost counts
+    // as new.
     bool is_new(lesson_name lesson) const
     {
         if (!is_optimistic)
@@ -179,8 +182,8 @@ struct access_oracle
     }
 };
 
-// The documents say that a lesson stays unlocked once Boomstream has been asked for it. They do not say whether a call
-// counts that has failed, or that waits for another.
+// The documents say that a lesson stays unlocked once Boomstream has been asked for it. They do not say whether that
+// includes a call that has failed, or that waits for another.
 void record_lesson(model& school, account_id account, lesson_name lesson)
 {
     for (const bool is_optimistic : {false, true}) {
@@ -207,9 +210,10 @@ void record_unlocks(model& school)
 
 expectation model::expect(account_id account, lesson_name lesson) const
 {
-    if (access_oracle{*this, account, false}.may_watch(lesson))
+    if (access_oracle{*this, account, /*is_optimistic=*/false}.may_watch(lesson))
         return expectation::plays;
-    return access_oracle{*this, account, true}.may_watch(lesson) ? expectation::either : expectation::locked;
+    return access_oracle{*this, account, /*is_optimistic=*/true}.may_watch(lesson) ? expectation::either
+                                                                                   : expectation::locked;
 }
 
 bool model::is_shut_out(account_id account, course_name course) const

@@ -9,7 +9,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Returns whether that is a change.
+// Returns whether the value has changed.
 template <class Value>
 bool assign(Value& place, const std::type_identity_t<Value>& value)
 {
@@ -173,7 +173,7 @@ void inherit_restrictions(const model& school, account_facts& new_owner, const a
     new_owner.doubtful_courses.insert(former.doubtful_courses.begin(), former.doubtful_courses.end());
 }
 
-// The documents do not say whether those of an account count that had the Stepik ID before its last owner.
+// The documents do not say whether restrictions also come from accounts that had the Stepik ID before its last owner.
 void doubt_restrictions(account_facts& new_owner, const account_facts& earlier, const account_facts& former)
 {
     const auto end_in = [](const account_facts& account, course_name course) {
@@ -366,8 +366,8 @@ bool change_facts(model& school, const step& next)
         return assign(course.subscription, next.subscription);
     case action::set_video_subscription:
         return part && assign(part->subscription, next.subscription);
-    case action::
-        change_subscription_type: // It breaks codes at Boomstream before we can know, so we must be able to act.
+    case action::change_subscription_type:
+        // This breaks codes at Boomstream at once, so it is allowed only while the daemon can repair them.
         return school.is_settled() && !school.dead_course &&
                (school.groups.erase(next.subscription) > 0 || school.groups.insert(next.subscription).second);
 
@@ -436,12 +436,12 @@ model::model()
 {
     using enum video_name;
     courses = {{course_name::A, {}}, {course_name::B, {}}};
-    lessons[lesson_name::A1] = {true, rule_kind::on_pass, {{1, {V1}}}};
-    lessons[lesson_name::A2] = {false, rule_kind::with_previous, {{1, {V2}}}};
-    lessons[lesson_name::A3] = {true, rule_kind::on_pass, {}};
-    lessons[lesson_name::A4] = {true, rule_kind::on_pass, {{1, {V3}}, {2, {V4}}}};
-    lessons[lesson_name::B1] = {true, rule_kind::on_pass, {{1, {V1}}}};
-    lessons[lesson_name::B2] = {true, rule_kind::on_pass, {{1, {V2}}}};
+    lessons[lesson_name::A1] = {/*has_tasks=*/true, rule_kind::on_pass, {{1, {V1}}}};
+    lessons[lesson_name::A2] = {/*has_tasks=*/false, rule_kind::with_previous, {{1, {V2}}}};
+    lessons[lesson_name::A3] = {/*has_tasks=*/true, rule_kind::on_pass, {}};
+    lessons[lesson_name::A4] = {/*has_tasks=*/true, rule_kind::on_pass, {{1, {V3}}, {2, {V4}}}};
+    lessons[lesson_name::B1] = {/*has_tasks=*/true, rule_kind::on_pass, {{1, {V1}}}};
+    lessons[lesson_name::B2] = {/*has_tasks=*/true, rule_kind::on_pass, {{1, {V2}}}};
 }
 
 bool model::apply(const step& next)
@@ -462,7 +462,7 @@ bool model::apply(const step& next)
     return true;
 }
 
-// For an hour, and never a reset.
+// A request can be undone for an hour, unless it is a reset.
 std::optional<request_id> model::undoable_request() const
 {
     if (!last_request)

@@ -1,3 +1,4 @@
+// Reduces a failing history to a short one that a person can read.
 #pragma once
 
 #include "player.hpp"

@@ -74,14 +74,16 @@ std::optional<call_error> simulated_boomstream::carry_out(const call& sent)
     buyer.access_expire = sandbox::format_moscow_time(sent.request.ends_at + elapsed_);
     switch (sent.kind) {
     case call_kind::grant: {
-        sandbox::seeded_random unused;
-        if (project_.add_buyer(buyer, now(), unused, false, same_email_).value().buyer->hash != buyer.hash)
+        sandbox::seeded_random unused_random; // the request brings its own code
+        const auto added =
+            project_.add_buyer(buyer, now(), unused_random, /*reuse_email=*/false, same_email_);
+        if (added.value().buyer->hash != buyer.hash)
             return call_error{boomstream::outcome::other_code, "The address has another code", {}};
         break;
     }
     case call_kind::extend:
         if (!project_.update_buyer(buyer, now()).has_value())
-            return call_error{boomstream::outcome::rejected, "Buyer not found", {}, true};
+            return call_error{boomstream::outcome::rejected, "Buyer not found", {}, /*needs_person=*/true};
         break;
     case call_kind::revoke: // Our client takes an unknown buyer for a deleted one.
         static_cast<void>(project_.delete_buyer(buyer.subscription, buyer.hash, now()));
@@ -91,7 +93,8 @@ std::optional<call_error> simulated_boomstream::carry_out(const call& sent)
 
 bool simulated_boomstream::plays(const std::string& video, const std::string& code)
 {
-    return project_.check_playback(video, code, "", now(), false) == sandbox::playback_result::plays;
+    return project_.check_playback(video, code, /*device=*/"", now(), /*spend=*/false) ==
+           sandbox::playback_result::plays;
 }
 
 std::vector<working_code> simulated_boomstream::working_codes() const

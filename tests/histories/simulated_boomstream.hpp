@@ -38,7 +38,7 @@ private:
     sandbox::project project_{"key", "The author's project"};
     sandbox::same_email_handling same_email_ = sandbox::same_email_handling::second;
     std::optional<outage> outage_;
-    // The database's times have moved back by so much, so this clock is ahead of them.
+    // How far school_database::pass_time() has moved the stored times back. This clock runs ahead by the same amount.
     std::chrono::seconds elapsed_{};
     int call_count_ = 0;
 };

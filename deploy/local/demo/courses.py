@@ -10,12 +10,13 @@ say = language_of(os.environ)
 Course = collections.namedtuple("Course", "id title cover lessons boomstream_key subscription")
 Lesson = collections.namedtuple("Lesson", "id section title poster tasks")  # `tasks` are the ids of gradable steps
 
-# docs/operations/commands.md names the sixth lesson.
+# Spaced like Stepik's real IDs. Keep them stable: docs/operations/commands.md quotes the sixth.
 _lesson_ids = itertools.count(1853868, 347)
 
 
 def _lessons(sections):
-    """`sections` is {title: [(poster, English, Russian and Ukrainian title)]}. The first lesson has no task."""
+    """`sections` is {title: [(poster, English, Russian and Ukrainian title)]}. The first lesson has no task, and
+    the others have three to six."""
     lessons = []
     for section, rows in sections.items():
         for (poster, *titles), number in zip(rows, _lesson_ids):

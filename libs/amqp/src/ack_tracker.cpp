@@ -25,7 +25,7 @@ void ack_tracker::settle(std::uint64_t tag, bool requeue)
     --open_;
     if (requeue) {
         tag_state = state::done;
-        requeued_.push_back({tag, false, true});
+        requeued_.push_back({tag, /*multiple=*/false, /*requeue=*/true});
         return;
     }
     tag_state = state::acked;
@@ -49,7 +49,7 @@ std::vector<ack_tracker::command> ack_tracker::take_commands()
         ++first_;
     }
     if (count > 0)
-        out.push_back({last, count > 1, false});
+        out.push_back({last, /*multiple=*/count > 1, /*requeue=*/false});
 
     // Ack the tags behind an open tag one by one, so that a slow handler does not use up the prefetch.
     for (auto tag = std::max(lowest_acked_, first_); tag <= last_acked_ && lowest_acked_ != 0; ++tag) {
@@ -57,7 +57,7 @@ std::vector<ack_tracker::command> ack_tracker::take_commands()
         if (tag_state != state::acked)
             continue;
         tag_state = state::done;
-        out.push_back({tag, false, false});
+        out.push_back({tag, /*multiple=*/false, /*requeue=*/false});
     }
     last_acked_ = 0;
     lowest_acked_ = 0;

@@ -28,7 +28,7 @@ public:
         return first_ + slots_.size() - 1;
     }
 
-    // Calls done(T&) for the open message `tag`, or with `multiple` for all up to it. A tag that is not open
+    // Calls on_settled(T&) for the open message `tag`, or with `multiple` for all up to it. A tag that is not open
     // is ignored.
     template <class F>
     void settle(std::uint64_t tag, bool multiple, F on_settled)
@@ -56,7 +56,7 @@ public:
         return nullptr;
     }
 
-    // Calls done(T&) for every open message and restarts the tags at 1, as a new connection does.
+    // Calls on_settled(T&) for every open message and restarts the tags at 1, as a new connection does.
     template <class F>
     void clear(F on_settled)
     {

@@ -129,7 +129,7 @@ void worker::mark_ready()
     connected_.set(1);
     {
         const std::lock_guard lock(mutex_);
-        status_ = status{true, false, {}};
+        status_ = status{/*connected=*/true, /*blocked=*/false, {}};
         was_ready_ = true;
     }
     changed_.set();
@@ -156,7 +156,7 @@ void worker::on_connection_lost(const std::string& reason, const std::exception_
     {
         const std::lock_guard lock(mutex_);
         was_connected = status_.connected;
-        status_ = status{false, false, reason};
+        status_ = status{/*connected=*/false, /*blocked=*/false, reason};
         has_connected_in_time_ = false;
         if (!was_ready_)
             refused_ = refused;
@@ -190,7 +190,7 @@ void worker::run_reconnect_loop()
         catch (const std::exception& error) {
             on_connection_lost(error.what(), nullptr);
         }
-        on_disconnected(false);
+        on_disconnected(/*at_the_end=*/false);
         if (stopping_)
             break;
         // Try the next address at once; pause only after all addresses have failed.
@@ -198,7 +198,7 @@ void worker::run_reconnect_loop()
         if (next_address_ == 0)
             pause(backoff_.next());
     }
-    on_disconnected(true);
+    on_disconnected(/*at_the_end=*/true);
     connected_.set(0);
     {
         const std::lock_guard lock(mutex_);
@@ -216,9 +216,9 @@ void worker::pause(std::chrono::milliseconds duration)
     {
         // Sleep in short intervals, because the deadlines of waiting messages can expire meanwhile.
         const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - now);
-        wait_for_work(
-            -1, false, wake_, std::min<std::chrono::milliseconds>(left, std::chrono::milliseconds(500)));
-        on_disconnected(false);
+        wait_for_work(-1, /*for_writing=*/false, wake_,
+            std::min<std::chrono::milliseconds>(left, std::chrono::milliseconds(500)));
+        on_disconnected(/*at_the_end=*/false);
     }
 }
 

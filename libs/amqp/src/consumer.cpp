@@ -84,7 +84,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         publisher& copy_publisher, handled_callback after_handling, sender_check sender_checker)
         : executor(ex), subscriptions(subs), copies(copy_publisher), on_handled(std::move(after_handling)),
           check_sender(std::move(sender_checker)), waiting(ex), handlers(ex), background(ex), finished(ex),
-          probe_now(ex), redrives({"redrives", 1, 16}),
+          probe_now(ex), redrives({"redrives", /*threads=*/1, /*queue=*/16}),
           thread(
               ex, std::move(options), std::move(topology), subs.queues(),
               [this](std::vector<item_ptr> items) {
@@ -125,7 +125,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
             return self->handle(delivery);
         });
         if (!begun)
-            thread.settle(*delivery, true);
+            thread.settle(*delivery, /*requeue=*/true);
     }
 
     async::task<void> handle(item_ptr delivery)

@@ -166,7 +166,7 @@ void consumer_thread::serve(connection& broker)
             return; // the broker requeues unsettled messages when the connection closes
         }
         if (!has_pending_acks())
-            wait_for_work(broker.fd(), false, wake_source(), poll_timeout(broker));
+            wait_for_work(broker.fd(), /*for_writing=*/false, wake_source(), poll_timeout(broker));
     }
 }
 
@@ -338,7 +338,7 @@ void consumer_thread::on_delivery(message received)
     const auto at = std::find_if(
         sources_.begin(), sources_.end(), [&](const auto& s) { return s->tag == received.consumer_tag; });
     if (at == sources_.end()) {
-        open_.settle(received.tag, true);
+        open_.settle(received.tag, /*requeue=*/true);
         return;
     }
     auto& source = **at;
@@ -359,7 +359,7 @@ void consumer_thread::on_delivery(message received)
 // instance, or delayed by a long backlog) proves nothing.
 void consumer_thread::handle_probe(consumed_queue& source, const message& received)
 {
-    open_.settle(received.tag, false);
+    open_.settle(received.tag, /*requeue=*/false);
     if (received.body.empty()) // only the probes of a topology_guard have none
         last_guard_probe_ = std::chrono::steady_clock::now();
     const auto probe = events::parse_envelope(received.body);

@@ -130,7 +130,7 @@ private:
 
     // Used only by the thread:
     ack_tracker open_;
-    std::vector<item_ptr> delivered_; // read by the current drain(), about to be handed over
+    std::vector<item_ptr> delivered_; // read by the current read_pending_frames(), about to be handed over
     std::chrono::steady_clock::time_point next_check_{};
     struct watched_queue
     {

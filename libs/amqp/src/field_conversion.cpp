@@ -7,7 +7,6 @@
 namespace coursegate::amqp {
 namespace {
 
-// A header's value as text: strings as they are, everything else (x-death is an array of tables) as JSON.
 nlohmann::json as_json(const amqp_field_value_t& field)
 {
     switch (field.kind) {
@@ -55,6 +54,7 @@ nlohmann::json as_json(const amqp_field_value_t& field)
     }
 }
 
+// A header's value as text: strings as they are, everything else (x-death is an array of tables) as JSON.
 std::string as_text(const amqp_field_value_t& field)
 {
     if (field.kind == AMQP_FIELD_KIND_UTF8 || field.kind == AMQP_FIELD_KIND_BYTES)

@@ -108,7 +108,8 @@ void queue_reader::for_each_message(const std::function<void(message&)>& visit)
         if (seen_ != before)
             last = steady::now();
         else
-            wait_for_work(link_->fd(), false, unused_wake_up_, std::chrono::milliseconds(100));
+            wait_for_work(
+                link_->fd(), /*for_writing=*/false, unused_wake_up_, std::chrono::milliseconds(100));
     }
 }
 
@@ -124,7 +125,7 @@ void queue_reader::on_delivery(message received)
 void queue_reader::ack(std::uint64_t tag)
 {
     any_done_ = true;
-    open_.settle(tag, false);
+    open_.settle(tag, /*requeue=*/false);
     if (++unsent_acks_ == ack_batch_size)
         flush_acks();
 }
@@ -215,7 +216,7 @@ void sender::wait_for_confirms()
         const auto left = deadline - steady::now();
         if (left <= left.zero())
             throw connection_lost("timed out waiting for RabbitMQ to confirm a message");
-        wait_for_work(link_->fd(), false, unused_wake_up_,
+        wait_for_work(link_->fd(), /*for_writing=*/false, unused_wake_up_,
             std::min(std::chrono::ceil<std::chrono::milliseconds>(left), link_->heartbeat() / 2));
     }
 }

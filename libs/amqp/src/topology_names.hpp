@@ -93,7 +93,7 @@ inline std::string retry_queue(const std::string& full_queue, const retry_delay&
 {
     return full_queue + ".retry." + delay.name;
 }
-// The retry queue with the shortest delay of at least `pending`, or with the longest delay if none is enough.
+// The retry queue with the shortest delay of at least `min_delay`, or with the longest delay if none is enough.
 std::string retry_queue(const std::string& full_queue, std::chrono::milliseconds min_delay);
 
 } // namespace coursegate::amqp

@@ -38,7 +38,7 @@ task<void> loop::stop()
 {
     is_stopping_ = true;
     wake();
-    co_await tasks_.close(false);
+    co_await tasks_.close(/*cancel=*/false);
 }
 
 health loop::check() const
@@ -92,10 +92,10 @@ void loop::record_failure(const std::exception& error)
         "coursegate_loop_failures_total", "Loop iterations that ended with an exception", {{"loop", name_}})
         .increment();
     const std::string message = error.what();
-    const bool is_away = dynamic_cast<const base::dependency_down*>(&error) != nullptr;
-    if (failure_.empty() || (!is_away && failure_ != message))
-        log::write(is_away ? log::level::warning : log::level::error,
-            is_away ? "loop is waiting for an unavailable dependency" : "loop iteration failed",
+    const bool is_dependency_down = dynamic_cast<const base::dependency_down*>(&error) != nullptr;
+    if (failure_.empty() || (!is_dependency_down && failure_ != message))
+        log::write(is_dependency_down ? log::level::warning : log::level::error,
+            is_dependency_down ? "loop is waiting for an unavailable dependency" : "loop iteration failed",
             {{"loop", name_}, {"error", message}});
     failure_ = message.empty() ? "no reason given" : message;
 }

@@ -315,7 +315,7 @@ async::task<void> call_budget::stop()
     reject_new_calls();
     impl_->is_closing = true;
     impl_->changed.set();
-    co_await impl_->background.close(false);
+    co_await impl_->background.close(/*cancel=*/false);
     if (impl_->reported_slots != impl_->held_slots())
         co_await impl_->report_held_slots();
 }

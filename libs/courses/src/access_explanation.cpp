@@ -202,7 +202,7 @@ std::string minutes_until(base::time_point now, base::time_point deadline)
 // The values for the {placeholders} of the sentence and the action.
 texts::values placeholder_values(const access_trail& trail, stage current_stage, const day_formatter& day)
 {
-    constexpr std::size_t usual_count = 6;
+    constexpr std::size_t usual_count = 6; // of placeholders
     texts::values out; // not from a list, which would copy the names again for each lesson of a page
     out.reserve(usual_count);
     out.emplace_back("lesson", trail.lesson.name());
@@ -235,7 +235,7 @@ void add_stepik_date(const texts::localizer& tr, const access_trail& trail, stag
     args.emplace_back("time", tr.format_clock(at));
 }
 
-// `task` has a caveat.
+// Requires task.has_caveat().
 std::string caveat_text(const texts::localizer& tr, const next_task& task)
 {
     return tr.text(

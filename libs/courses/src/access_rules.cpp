@@ -7,9 +7,9 @@ namespace coursegate::courses {
 
 governing_rule rule_for(const lesson& target, const std::vector<access_rule>& rules)
 {
-    const auto set_on = [&](rule_scope scope, auto fits) {
+    const auto set_on = [&](rule_scope scope, auto matches_id) {
         return std::find_if(rules.begin(), rules.end(),
-            [&](const access_rule& r) { return r.scope == scope && fits(r.scope_id); });
+            [&](const access_rule& r) { return r.scope == scope && matches_id(r.scope_id); });
     };
     auto found = set_on(rule_scope::lesson, [&](std::int64_t id) { return id == target.id; });
     if (found == rules.end())

@@ -21,7 +21,7 @@ const trail_grant* grant_of_video(const access_trail& trail, const media_part& p
         if (grant.state != grant_state::confirmed)
             continue;
         const bool has_video = std::ranges::find(grant.videos, video) != grant.videos.end();
-        // A replaced video may never have been in the group, so there the grant has to name it.
+        // A group code covers only the part's current video. A replaced video counts only if the grant lists it.
         const bool is_in_group = grant.has_group_code && video == part.boom_media;
         if (grant.subscription_code == assigned_subscription(trail, part) && (has_video || is_in_group))
             return &grant;
@@ -31,7 +31,8 @@ const trail_grant* grant_of_video(const access_trail& trail, const media_part& p
     return former;
 }
 
-// The lesson is unlocked, but the video's code is still being created: the video is new, or its buyer is being restored.
+// The lesson is unlocked, but the video's code is still being created: the video is new, or its buyer is being
+// restored.
 bool awaits_code(const access_trail& trail, const media_part& part)
 {
     return playing_grant(trail, part) == nullptr &&
@@ -246,7 +247,7 @@ stage stage_of(const access_trail& trail)
     if (trail.media.empty())
         return trail.lesson.is_removed ? stage::not_in_course : stage::no_video;
     // A grant that has not been requested from Boomstream yet counts only while the current verdict is open;
-    // otherwise it is withdrawn. One that is to be revoked does not count, however far Boomstream is with that.
+    // otherwise it is withdrawn. A grant that is being revoked does not count, even if Boomstream still has it.
     const bool is_requested =
         trail.verdict.action != access_action::revoke &&
         std::any_of(trail.grants.begin(), trail.grants.end(), [](const trail_grant& g) {

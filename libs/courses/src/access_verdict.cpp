@@ -1,6 +1,6 @@
-// A verdict is two tables, in each of which the first match wins. find_basis() says what unlocks the lesson, and
-// decide_status() what the student gets for it now. The next lesson sees only the first, so a lesson that has expired
-// does not hold back a bought one that follows it.
+// A verdict comes from two decision tables, in each of which the first matching row wins. find_basis() says what
+// unlocks the lesson, and decide_status() what the student gets for it now. The next lesson depends only on the basis,
+// so a lesson that has expired does not hold back a bought one that follows it.
 #include "coursegate/courses/access_verdict.hpp"
 
 #include "lesson_rule.hpp"
@@ -12,8 +12,8 @@ namespace {
 
 // --- The tables' conditions ---
 
-// Teachers, and students who joined before the reservation, need not buy. Nobody is asked to buy a lesson or a course
-// that would not unlock then.
+// Teachers, and students who joined before the reservation, need not buy. Nor is a purchase required where it would
+// unlock nothing: for a removed lesson, or a student who has left.
 bool is_purchase_required(const lesson_context& context)
 {
     const auto& [course, lesson, student, facts, now] = context;
@@ -52,8 +52,8 @@ std::optional<std::size_t> find_own_entitlement(const lesson_context& context, e
     return is_for_course && context.lesson.is_removed ? std::nullopt : found;
 }
 
-// The active entitlement through which a recorded unlock holds. What was unlocked at once is not kept by a purchase
-// that follows the rules, or a refund would take nothing back.
+// The active entitlement through which a recorded unlock holds. An unlock that an immediate entitlement gave is not
+// kept alive by one that follows the rules; otherwise refunding the first would revoke nothing.
 std::optional<std::size_t> find_holding_entitlement(const lesson_context& context, entitlement_kind kind)
 {
     for (const auto& held : context.facts.unlocks)
@@ -120,7 +120,7 @@ rule_result find_basis(const lesson_context& context, const rule_result& rule)
     return rule;
 }
 
-// --- What is recorded. The table names one basis, but each holder keeps the lesson on its own terms. ---
+// --- The unlocks to record: one for each basis and holder, because each can end separately ---
 
 std::vector<unlock> list_earned(const lesson_context& context, const rule_result& rule)
 {
@@ -145,7 +145,7 @@ std::vector<unlock> list_earned(const lesson_context& context, const rule_result
     return out;
 }
 
-// A lesson that follows this one has its holders, apart from those who have only bought it.
+// The holders that a with_previous lesson inherits from this one: all but those that depend on an entitlement.
 std::vector<unlock> list_holders(const lesson_status& facts, const rule_result& rule)
 {
     auto out = rule.holders;
@@ -179,7 +179,7 @@ verdict decide_status(
             .entitlement = found.entitlement};
     };
 
-    if (student.has_account && !student.has_code) // a deleted account wants no buyers
+    if (student.has_account && !student.has_code) // a deleted account must have no buyers at Boomstream
         return {.reason = reason::no_code, .action = revoke};
     if (found.reason == reason::locked_manually)
         return {.reason = reason::locked_manually, .action = revoke};
@@ -196,16 +196,16 @@ verdict decide_status(
             .opens_at = found.opens_at,
             .not_before = found.not_before};
     if (missing && !facts.confirmed)
-        return with_basis(false, *missing, keep);
+        return with_basis(/*open=*/false, *missing, keep);
     if (missing)
-        return with_basis(true, reason::stays_open, keep);
-    if (course.state ==
-        course_state::paused) // boomstream-grant sends a paused course's calls only for this reason
-        return with_basis(true, reason::stays_open, deliver);
-    return with_basis(true, found.reason, deliver);
+        return with_basis(/*open=*/true, reason::stays_open, keep);
+    // In a paused course, boomstream-grant calls Boomstream only for lessons whose reason is stays_open.
+    if (course.state == course_state::paused)
+        return with_basis(/*open=*/true, reason::stays_open, deliver);
+    return with_basis(/*open=*/true, found.reason, deliver);
 }
 
-// A purchase of a lesson follows its video.
+// The end of access to the lesson. If its video was bought in another lesson and then moved, that purchase counts too.
 std::optional<base::time_point> end_of_lesson(const lesson_context& context)
 {
     const auto& [course, lesson, student, facts, now] = context;
@@ -263,8 +263,8 @@ std::vector<verdict> evaluate_access(const course& course, const std::vector<unl
             previous = i;
             previous_result = found;
             previous_result.holders = list_holders(context.facts, rule);
-            if (found
-                    .unlocks) // Although it is bought, the next lesson follows it only from the day of its rule.
+            // Even if this lesson was bought, the next one follows it only from the day that its rule gives.
+            if (found.unlocks)
                 previous_result.opens_at = rule.opens_at;
         }
     }

@@ -35,7 +35,7 @@ class dashboard_builder
 public:
     dashboard_builder(
         const texts::localizer& tr, const student_snapshot& snapshot, std::string_view link_stepik)
-        : tr_(tr), view_(snapshot), link_stepik_(link_stepik)
+        : tr_(tr), snapshot_(snapshot), link_stepik_(link_stepik)
     {
         for (const auto l : {display_state::open, display_state::unlocking, display_state::locked})
             state_labels_[static_cast<std::size_t>(l)] = text(state_label_of(l));
@@ -45,22 +45,22 @@ public:
     dashboard_view build() const
     {
         dashboard_view out;
-        for (const auto& c : view_.courses)
+        for (const auto& c : snapshot_.courses)
             out.courses.push_back(build_course(c, out));
         std::ranges::stable_sort(out.courses, comes_before, &course_view::next);
         if (out.courses.empty()) {
-            auto explanation = explain_no_courses(tr_, view_.student, link_stepik_);
+            auto explanation = explain_no_courses(tr_, snapshot_.student, link_stepik_);
             out.sentence = std::move(explanation.sentence);
             out.action = std::move(explanation.action);
             out.link = explanation.link.value_or("");
-            out.in_progress = !view_.student.unchecked_courses.empty();
-            out.can_find_courses = view_.student.stepik_user_id && !can_connect();
+            out.in_progress = !snapshot_.student.unchecked_courses.empty();
+            out.can_find_courses = snapshot_.student.stepik_user_id && !can_connect();
         }
         else if (const auto& card = out.courses.front().card)
             out.next = card->lesson;
         out.may_miss_courses =
             !out.courses.empty() && can_connect() &&
-            std::ranges::none_of(view_.courses, [&](const student_course& c) { return must_connect(c); });
+            std::ranges::none_of(snapshot_.courses, [&](const student_course& c) { return must_connect(c); });
         return out;
     }
 
@@ -103,10 +103,13 @@ private:
             }
     }
 
-    bool can_connect() const { return !link_stepik_.empty() && !view_.student.courses_to_connect.empty(); }
+    bool can_connect() const
+    {
+        return !link_stepik_.empty() && !snapshot_.student.courses_to_connect.empty();
+    }
     bool must_connect(const student_course& studied) const
     {
-        return view_.student.must_connect_for(studied.course.id);
+        return snapshot_.student.must_connect_for(studied.course.id);
     }
 
     course_view build_course(const student_course& studied, dashboard_view& dashboard) const
@@ -119,21 +122,21 @@ private:
         out.certificate = make_certificate_view(tr_, studied.certificate);
         out.last_synced_text = last_sync_text(studied);
         out.last_read_at = studied.enrollment ? studied.enrollment->last_read_at : std::nullopt;
-        const auto waits = view_.estimates.find(studied.course.id);
-        // There are no results to read.
+        const auto waits = snapshot_.estimates.find(studied.course.id);
+        // Stepik keeps no results for a teacher, so there is nothing to refresh.
         const bool teaches = studied.enrollment && studied.enrollment->is_teacher;
         if (studied.course.state == course_state::connected) {
-            out.can_refresh_progress = view_.student.stepik_user_id.has_value() && !teaches &&
-                                       !must_connect(studied) && waits == view_.estimates.end();
-            if (waits != view_.estimates.end())
+            out.can_refresh_progress = snapshot_.student.stepik_user_id.has_value() && !teaches &&
+                                       !must_connect(studied) && waits == snapshot_.estimates.end();
+            if (waits != snapshot_.estimates.end())
                 out.check = sync_wait_text(waits->second);
             else if (!teaches && !must_connect(studied))
                 out.check = sync_result_text(studied);
-            dashboard.in_progress = dashboard.in_progress || waits != view_.estimates.end();
+            dashboard.in_progress = dashboard.in_progress || waits != snapshot_.estimates.end();
         }
 
-        next_action_chooser chooser(studied, view_.now);
-        for_each_lesson(view_, studied, [&](const visible_lesson& lesson) {
+        next_action_chooser chooser(studied, snapshot_.now);
+        for_each_lesson(snapshot_, studied, [&](const visible_lesson& lesson) {
             const auto& about = lesson.trail.lesson;
             if (out.modules.empty() || out.modules.back().module_id != about.module_id)
                 out.modules.push_back(begin_module(studied, about));
@@ -162,10 +165,10 @@ private:
     {
         // The card of a locked lesson already says what to do.
         if (studied.enrollment || studied.course.archived_at ||
-            view_.student.is_unchecked(studied.course.id) ||
+            snapshot_.student.is_unchecked(studied.course.id) ||
             (out.card && out.card->lesson.state == display_state::locked))
             return;
-        const bool is_linked = view_.student.stepik_user_id && !must_connect(studied);
+        const bool is_linked = snapshot_.student.stepik_user_id && !must_connect(studied);
         if (!is_linked && link_stepik_.empty())
             return;
         out.stepik_benefit = stepik_benefit_text(tr_, studied);
@@ -249,7 +252,7 @@ private:
             return c.course.id != trail.course.id && c.syllabus->index_by_lesson.contains(trail.lesson.id);
         };
         auto out = "/lessons/" + std::to_string(trail.lesson.id);
-        if (std::any_of(view_.courses.begin(), view_.courses.end(), has_it))
+        if (std::any_of(snapshot_.courses.begin(), snapshot_.courses.end(), has_it))
             out += "?course=" + std::to_string(trail.course.id);
         return out;
     }
@@ -260,12 +263,12 @@ private:
             return text(msg("This course is archived, so your progress is no longer synced."));
         if (studied.course.state == course_state::paused)
             return text(msg("The author has paused this course. Your progress will sync when it resumes."));
-        if (!view_.student.stepik_user_id || (!studied.enrollment && must_connect(studied)))
+        if (!snapshot_.student.stepik_user_id || (!studied.enrollment && must_connect(studied)))
             return {};
         if (studied.enrollment && studied.enrollment->is_teacher)
             return {};
         if (!studied.enrollment || studied.enrollment->left_at)
-            return !studied.entitlements.empty() || view_.student.is_unchecked(studied.course.id)
+            return !studied.entitlements.empty() || snapshot_.student.is_unchecked(studied.course.id)
                        ? std::string()
                        : text(msg("You are not enrolled in this course on Stepik."));
         if (!studied.enrollment->last_read_at)
@@ -301,7 +304,7 @@ private:
             break;
         }
         if (studied.enrollment && studied.enrollment->last_read_at > studied.last_check->state.finished_at)
-            return {}; // polling has made up for it
+            return {}; // a later poll has succeeded
         return text(msg("Stepik did not respond. Try again in a minute."));
     }
 
@@ -316,7 +319,7 @@ private:
     }
 
     const texts::localizer& tr_;
-    const student_snapshot& view_;
+    const student_snapshot& snapshot_;
     std::string_view link_stepik_;
     std::array<std::string, 3> state_labels_; // indexed by display_state
     std::string solve_;

@@ -18,9 +18,9 @@ std::optional<reason> parse_reason(std::string_view word)
 std::string describe_decision(reason status, const reason_details& details)
 {
     if (details.has_lost_access) {
-        auto now = details;
-        now.has_lost_access = false;
-        return "The entitlement that granted access has ended. " + describe_decision(status, now);
+        auto other_details = details;
+        other_details.has_lost_access = false;
+        return "The entitlement that granted access has ended. " + describe_decision(status, other_details);
     }
     const auto previous = "the previous lesson (" + std::to_string(details.previous_id) + ")";
     switch (status) {

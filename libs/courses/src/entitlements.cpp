@@ -7,7 +7,7 @@ namespace {
 
 constexpr db::statement select_reservation{"access.select_reservation", R"(
     select least(greatest(since, 'epoch'), '9999-12-31') as reserved_since, coalesce(path, '') as reserved_path,
-      array_remove(coalesce(free_lessons, '{}'), null) as reserved_not
+      array_remove(coalesce(free_lessons, '{}'), null) as reserved_free_lessons
     from access.v_reserved_courses where course_id = $1 order by since limit 1)"};
 
 std::string text_of(const nlohmann::json& value)
@@ -41,7 +41,7 @@ std::optional<reservation> read_reservation(const pqxx::row& row)
     if (!since)
         return std::nullopt;
     return reservation{*since, db::get<std::string>(row, "reserved_path"),
-        db::get<std::vector<std::int64_t>>(row, "reserved_not")};
+        db::get<std::vector<std::int64_t>>(row, "reserved_free_lessons")};
 }
 
 std::optional<reservation> load_reservation(db::transaction& tx, std::int64_t course_id)

@@ -103,7 +103,7 @@ rule_result apply_rule(const lesson_context& context, const rule_result* previou
     throw std::logic_error("courses: unhandled rule type");
 }
 
-// Whether the student can remove this obstacle, or will see it go, and so should know of a date behind it.
+// Whether the student can remove this obstacle or wait it out. If so, they should also be told the lesson's date.
 bool is_temporary_denial(reason denial)
 {
     return denial == reason::not_passed || denial == reason::previous_not_open ||

@@ -29,13 +29,13 @@ struct rule_result
     std::optional<base::time_point> not_before{};
 };
 
-// A missing date is after nothing, and every date is after a missing one.
+// A missing date counts as earlier than every date.
 inline bool is_after(std::optional<base::time_point> date, std::optional<base::time_point> other)
 {
     return date > other;
 }
 
-// `previous` is the ruling of the lesson before this one, and null for the first.
+// `previous` is the result for the lesson before this one, and null for the first.
 rule_result apply_rule_and_date(const lesson_context& context, const rule_result* previous);
 
 } // namespace coursegate::courses

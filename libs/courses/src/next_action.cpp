@@ -132,7 +132,7 @@ void next_action_chooser::add_video(const visible_lesson& lesson)
     for (const auto& grant : lesson.trail.grants)
         active_at_ = std::max(active_at_, grant.confirmed_at.value_or(active_at_));
 
-    const auto video = make_video_view(lesson.trail, false);
+    const auto video = make_video_view(lesson.trail, /*is_open=*/false);
     if (lesson.trail.media.empty() || (video.is_watched && video.position == 0))
         return;
     if (!video.is_watched && !is_set(unwatched_))

@@ -20,7 +20,8 @@ void progress_count::add(const visible_lesson& lesson)
     if (!counts)
         return;
     ++passable;
-    if (counts_videos ? make_video_view(trail, false).is_watched : trail.progress && trail.progress->passed)
+    if (counts_videos ? make_video_view(trail, /*is_open=*/false).is_watched
+                      : trail.progress && trail.progress->passed)
         ++passed;
     if (trail.closure && trail.progress && trail.progress->passed &&
         trail.progress->earliest_passed_at > trail.closure->closed_at)

@@ -17,8 +17,8 @@ namespace {
 
 using facts_by_student = std::map<base::uuid, std::optional<student_facts>>;
 
-// A row for each course of each student, or one without a course. Kept lean: every column, table and function of it is
-// paid for with each page. Shared data is read once, not for each student.
+// A row for each course of each student, or one without a course. It runs for every page, so add to it only what every
+// page needs. Shared data is read once, not for each student.
 //
 // What is known of the lessons comes in arrays: one element, or one row of numbers, for each. Times are in
 // microseconds; 0 is none.
@@ -28,12 +28,12 @@ using facts_by_student = std::map<base::uuid, std::optional<student_facts>>;
 constexpr db::statement select_students{"student.select_students", R"(
     with heads as materialized (
       select c.course_id, c.title, c.state, c.default_subscription, c.contact, c.archived_at, ends.access_until, reserved_since,
-        c.unlock_on_review, reserved_path, reserved_not, h.ok as reading_ok,
+        c.unlock_on_review, reserved_path, reserved_free_lessons, h.ok as reading_ok,
         award_path, concat_ws(' ', c.media_version, h.structure_synced_at,
           (select version from access.v_media_versions seen where seen.course_id = c.course_id)) as syllabus
       from catalog.v_course_titles c left join learning.v_course_health h on h.course_id = c.course_id
       left join (select distinct on (course_id) course_id, least(greatest(since, 'epoch'), '9999-12-31') as reserved_since,
-          coalesce(path, '') as reserved_path, array_remove(coalesce(free_lessons, '{}'), null) as reserved_not
+          coalesce(path, '') as reserved_path, array_remove(coalesce(free_lessons, '{}'), null) as reserved_free_lessons
         from access.v_reserved_courses order by course_id, since) reserved on reserved.course_id = c.course_id
       left join (select course_id, min(path) as award_path from catalog.v_award_courses group by course_id) awarded
         on awarded.course_id = c.course_id
@@ -130,12 +130,12 @@ constexpr db::statement select_provider{"student.select_provider",
     "select ok, exists (select from accounts.v_boomstream_pause) as is_paused"
     " from access.v_provider_health where course_id = $1"};
 
-constexpr db::statement select_used_up{"student.select_used_up",
+constexpr db::statement select_exhausted_activations{"student.select_exhausted_activations",
     "select subscription_code, boom_media from access.v_exhausted_activations where user_id = $1 and course_id = $2"};
 
 constexpr db::statement select_may_open{"student.select_may_open",
     "select exists (select from accounts.v_staff_permissions where user_id = $1"
-    " and (course_id is null or course_id = $2) and can_edit @> '{owner}') as may"};
+    " and (course_id is null or course_id = $2) and can_edit @> '{owner}') as may_open"};
 
 std::optional<base::time_point> time_from_microseconds(std::int64_t microseconds)
 {
@@ -214,6 +214,7 @@ private:
         return db::get_optional<std::vector<T>>(row_, column).value_or(std::vector<T>());
     }
 
+    // The indices follow the array `progress` in select_students.
     void read_progress()
     {
         constexpr std::size_t width = 7;
@@ -310,6 +311,7 @@ private:
                     l->grants.push_back(read_grant(g));
     }
 
+    // The indices follow the array `watching` in select_students.
     void read_watch_progress()
     {
         constexpr std::size_t width = 6;
@@ -380,9 +382,9 @@ void read_home_items(db::transaction& tx, const pqxx::result& rows, facts_by_stu
                 std::back_inserter(students.at(db::get<base::uuid>(r, "user_id"))->home_items));
 }
 
-// Returns false when `at_once` is set and the student must be read from one snapshot.
-bool add_row(
-    db::transaction& tx, const pqxx::row& row, const base::uuid& user_id, bool at_once, student_facts& out)
+// Returns false when `without_snapshot` is set and the student must be read from one snapshot.
+bool add_row(db::transaction& tx, const pqxx::row& row, const base::uuid& user_id, bool without_snapshot,
+    student_facts& out)
 {
     out.stepik_user_id = db::get_optional<std::int64_t>(row, "stepik_user_id");
     out.has_code = db::get<bool>(row, "has_code");
@@ -393,7 +395,7 @@ bool add_row(
     auto& studied = out.courses.emplace_back(read_course(row));
     const auto version = db::get<std::string>(row, "syllabus");
     studied.syllabus = tx.shared_instance<syllabus_cache>().find(studied.course.id, version);
-    if (!studied.syllabus && at_once)
+    if (!studied.syllabus && without_snapshot)
         return false;
     if (!studied.syllabus)
         studied.syllabus = read_syllabus(tx, studied.course, version);
@@ -406,10 +408,11 @@ bool add_row(
     const bool waits = std::any_of(studied.lessons.begin(), studied.lessons.end(), waits_for_provider);
     const bool lacks_devices = db::get<bool>(row, "lacks_devices");
     const bool teaches = studied.enrollment && studied.enrollment->is_teacher;
-    if (last_check && at_once)
+    if (last_check && without_snapshot)
         return false;
     if (teaches)
-        studied.may_open_own = db::get<bool>(tx.exec(select_may_open, user_id, studied.course.id)[0], "may");
+        studied.may_open_own =
+            db::get<bool>(tx.exec(select_may_open, user_id, studied.course.id)[0], "may_open");
     if (lacks_devices) {
         std::vector<std::vector<trail_grant>*> all;
         for (auto& l : studied.lessons)
@@ -428,14 +431,14 @@ bool add_row(
 }
 
 facts_by_student read_students(
-    db::transaction& tx, const std::vector<base::uuid>& user_ids, bool at_once, bool with_home_items)
+    db::transaction& tx, const std::vector<base::uuid>& user_ids, bool without_snapshot, bool with_home_items)
 {
     facts_by_student out;
     const auto rows = tx.exec(with_home_items ? select_students_at_home : select_students, user_ids);
     for (const auto& row : rows) {
         const auto id = db::get<base::uuid>(row, "user_id");
         auto& facts = out.try_emplace(id, student_facts()).first->second;
-        if (facts && !add_row(tx, row, id, at_once, *facts))
+        if (facts && !add_row(tx, row, id, without_snapshot, *facts))
             facts.reset();
     }
     if (with_home_items)
@@ -455,7 +458,7 @@ void read_held_lessons(db::transaction& tx, const base::uuid& user_id, student_c
 void mark_device_limit_reached(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id,
     const std::vector<std::vector<trail_grant>*>& grants)
 {
-    for (const auto& r : tx.exec(select_used_up, user_id, course_id)) {
+    for (const auto& r : tx.exec(select_exhausted_activations, user_id, course_id)) {
         const auto code = db::get<std::string>(r, "subscription_code");
         const auto video = db::get_optional<std::string>(r, "boom_media"); // none: the code of a group
         for (auto* all : grants)
@@ -466,16 +469,16 @@ void mark_device_limit_reached(db::transaction& tx, const base::uuid& user_id, s
 }
 
 std::optional<student_facts> load_student_facts(
-    db::transaction& tx, const base::uuid& user_id, bool at_once, bool with_home_items)
+    db::transaction& tx, const base::uuid& user_id, bool without_snapshot, bool with_home_items)
 {
-    auto found = read_students(tx, {user_id}, at_once, with_home_items);
+    auto found = read_students(tx, {user_id}, without_snapshot, with_home_items);
     return found.empty() ? student_facts() : std::move(found.begin()->second);
 }
 
 std::map<base::uuid, std::optional<student_facts>> load_facts_for_students(
     db::transaction& tx, const std::vector<base::uuid>& user_ids, bool with_home_items)
 {
-    return read_students(tx, user_ids, true, with_home_items);
+    return read_students(tx, user_ids, /*without_snapshot=*/true, with_home_items);
 }
 
 } // namespace coursegate::courses

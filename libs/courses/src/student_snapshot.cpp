@@ -81,7 +81,8 @@ std::optional<trail_decision> manual_decision_of(const student_course& studied, 
         .message_to_student = request.message_to_student};
 }
 
-// By the verdict, not the stage, because a lesson without a video holds the next one back too.
+// Whether the student can do nothing now to unlock the lesson. It uses the verdict, not the stage, because a lesson
+// without a video holds the next one back too.
 bool is_blocked(const access_trail& trail)
 {
     const auto verdict_reason = trail.verdict.reason;
@@ -90,7 +91,7 @@ bool is_blocked(const access_trail& trail)
            (verdict_reason == reason::not_passed && next_task_of(trail).state != task_state::unsolved);
 }
 
-// Otherwise a finished check could be shown with results from before it.
+// Runs all statements in one database snapshot. Otherwise a finished check could be shown with results from before it.
 async::task<student_snapshot> load_from_one_snapshot(
     db::pool& db, const base::uuid& user_id, bool with_home_items)
 {
@@ -102,7 +103,8 @@ async::task<student_snapshot> load_from_one_snapshot(
 
 student_snapshot read_student_snapshot(db::transaction& tx, const base::uuid& user_id, bool with_home_items)
 {
-    auto out = make_snapshot(user_id, *load_student_facts(tx, user_id, false, with_home_items));
+    auto out =
+        make_snapshot(user_id, *load_student_facts(tx, user_id, /*without_snapshot=*/false, with_home_items));
     for (const auto& studied : out.courses)
         if (studied.last_check && !studied.last_check->state.finished_at)
             out.estimates.emplace(studied.course.id,
@@ -113,8 +115,9 @@ student_snapshot read_student_snapshot(db::transaction& tx, const base::uuid& us
 async::task<student_snapshot> load_student_snapshot(
     db::pool& db, const base::uuid& user_id, bool with_home_items)
 {
-    auto loaded = co_await db.read_once(
-        [&](db::transaction& tx) { return load_student_facts(tx, user_id, true, with_home_items); });
+    auto loaded = co_await db.read_once([&](db::transaction& tx) {
+        return load_student_facts(tx, user_id, /*without_snapshot=*/true, with_home_items);
+    });
     if (loaded)
         co_return make_snapshot(user_id, std::move(*loaded));
     co_return co_await load_from_one_snapshot(db, user_id, with_home_items);
@@ -127,7 +130,7 @@ struct snapshot_loader::pending_load
 };
 
 snapshot_loader::snapshot_loader(
-    async::executor ex, db::pool& db, std::size_t batch_size, std::size_t at_once, bool with_home_items)
+    async::executor ex, db::pool& db, std::size_t batch_size, std::size_t concurrency, bool with_home_items)
     : db_(db), with_home_items_(with_home_items),
       batcher_(std::move(ex), batch_size,
           [this](std::vector<std::shared_ptr<pending_load>> all) -> async::task<void> {
@@ -142,7 +145,7 @@ snapshot_loader::snapshot_loader(
                   else
                       load->loaded_facts = std::move(loaded[load->user_id]);
           },
-          {.concurrency = at_once})
+          {.concurrency = concurrency})
 {}
 
 snapshot_loader::~snapshot_loader() = default;
@@ -247,7 +250,7 @@ std::string access_expiry_text(const texts::localizer& tr, const student_course&
     const auto end_of = [&](std::int64_t lesson_id) {
         return end_of_access(studied.course, studied.own_end, studied.entitlements, lesson_id, tr.now());
     };
-    course_for_student.access_until = end_of(0);
+    course_for_student.access_until = end_of(/*lesson_id=*/0);
     const auto out = access_expiry_text(tr, course_for_student);
     const auto lasts_longer = [&](const entitlement& e) {
         return end_of(e.lesson_id) != course_for_student.access_until;
@@ -264,7 +267,7 @@ void evaluate_lesson_access(db::transaction& tx, access_trail& trail)
     trail.course.reserved = load_reservation(tx, course.id);
     student_course studied;
     if (student.user_id) {
-        auto facts = load_student_facts(tx, *student.user_id, false);
+        auto facts = load_student_facts(tx, *student.user_id, /*without_snapshot=*/false);
         trail.student.courses_to_connect = facts->courses_to_connect;
         trail.student.unchecked_courses = facts->unchecked_courses;
         for (auto& known : facts->courses)
@@ -274,7 +277,7 @@ void evaluate_lesson_access(db::transaction& tx, access_trail& trail)
     if (!studied.syllabus) { // as far as we know, the student is not in this course
         studied.course = course;
         studied.enrollment = trail.enrollment;
-        studied.syllabus = read_syllabus(tx, course, "");
+        studied.syllabus = read_syllabus(tx, course, /*version=*/"");
         studied.lessons.resize(studied.syllabus->lessons.size());
         if (student.user_id)
             read_held_lessons(tx, *student.user_id, studied);

@@ -175,8 +175,8 @@ std::shared_ptr<const syllabus> read_syllabus(
     const auto cover = tx.exec(select_cover, course.id);
     out->cover =
         cover.empty() ? first_poster_as_cover(*out) : "/covers/" + db::get<std::string>(cover[0], "cover_id");
-    const auto now = tx.exec(select_version, course.id);
-    if (!now.empty() && db::get<std::string>(now[0], "version") == version)
+    const auto current = tx.exec(select_version, course.id);
+    if (!current.empty() && db::get<std::string>(current[0], "version") == version)
         tx.shared_instance<syllabus_cache>().put(course.id, version, out);
     return out;
 }

@@ -8,8 +8,8 @@
 namespace coursegate::courses {
 namespace {
 
-// Entries of the same moment are applied in the order of these alternatives. So a reset clears what its transaction
-// has seen.
+// Entries of the same moment are applied in the order of these alternatives. So a reset also clears the unlocks that
+// have the same timestamp.
 using entry = std::variant<const unlock*, const video_move*, const manual_request*>;
 
 void apply(held_lessons& held, const unlock& earned)
@@ -95,6 +95,7 @@ void apply_history(const held_lessons& held, std::int64_t lesson_id, lesson_stat
     status.request_id = decision->request_id;
 }
 
+// Each entry is an array: kind, lesson, time, Stepik ID, request ID, and four values that depend on the kind.
 unlock_history parse_unlock_history(std::string_view column)
 {
     unlock_history out;

@@ -19,8 +19,8 @@ bool has_ended(const access_trail& trail, const media_part& video)
     return progress != nullptr && progress->to_the_end;
 }
 
-// The part that the student has left in its middle, else the first that they have not finished. A second viewing goes on
-// with the part after the last one seen. The lesson must have a part.
+// The part that the student has left in its middle, else the first that they have not finished. A second viewing goes
+// on with the part after the last one seen. The lesson must have a part.
 const media_part& part_to_watch(const access_trail& trail)
 {
     const trail_watching* latest = nullptr;

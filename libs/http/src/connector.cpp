@@ -57,8 +57,9 @@ async::task<std::vector<connector::path>> connector::direct_paths(
     co_return out;
 }
 
-// The proxy resolves the target's name, because a block may extend to DNS. An untrusted name is resolved here
-// instead, and the proxy gets the checked address: its own lookup could lead into a private network.
+// The proxy resolves the target's name, because a network that blocks the target may block its DNS lookup too. An
+// untrusted name is resolved here instead, and the proxy gets the checked address: its own lookup could lead into a
+// private network.
 async::task<std::vector<connector::path>> connector::proxied_paths(
     host& target, const outbound_proxy& proxy, host::time_point end, std::string& problem)
 {

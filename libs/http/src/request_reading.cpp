@@ -31,8 +31,9 @@ async::task<void> run_body_check(const route& matched, request& incoming, std::s
     out = std::move(decision);
 }
 
-// A large body keeps others waiting for its memory. So after a short grace it must arrive at half the speed that it
-// needs to meet its deadline. A form has the whole time, because a phone's connection may pause for seconds.
+// Memory is reserved for a large body while it arrives, and other requests may be waiting for that memory. So after a
+// short grace it must arrive at half the speed that it needs to meet its deadline. A form has the whole time, because a
+// phone's connection may pause for seconds.
 std::chrono::milliseconds time_allowed_for_body(
     std::size_t received, std::size_t reserved, std::chrono::milliseconds deadline)
 {

@@ -155,7 +155,7 @@ async::task<bool> connection::send_response(exchange& current, response& reply)
     watchdog_->set_deadline(core_->settings.write_deadline);
     const bool bodiless = current.request.method == "HEAD" || has_no_body(reply.status);
     // Has the full Content-Length, even if only half the body follows.
-    const auto top = format_head(current, reply, false);
+    const auto top = format_head(current, reply, /*is_stream=*/false);
     std::string_view body = bodiless ? std::string_view{} : std::string_view(reply.body);
     if (reply.abort == abort_kind::truncated)
         body = body.substr(0, body.size() / 2);

@@ -62,7 +62,7 @@ void server_core::warn_about_proxy(const std::string& peer, const std::string& f
         {{"server", settings.metrics_name}, {"proxy", peer}, {"noted", forwarded.substr(0, 100)}});
 }
 
-// Above the limit of open files run_accept_loop() itself would fail, and no client could be told to retry.
+// Above the limit of open files accept() itself would fail, and no client could be told to retry.
 void server_core::apply_open_file_limit()
 {
     rlimit files{};
@@ -112,8 +112,8 @@ void server_core::record_request_metrics(
     histogram->observe(elapsed);
 }
 
-// One machine or network must not use up the connections of all other clients. Nor must a few together, so the
-// last tenth is for addresses that have no more than one browser needs.
+// One machine or network must not use up the connections of all other clients. Neither must a few of them together, so
+// the last tenth of the connections is reserved for addresses that have no more than one browser needs.
 bool server_core::try_add_connection(const std::string& address)
 {
     if (settings.connections_per_address == 0 || address.empty())

@@ -274,7 +274,7 @@ async::task<void> connection::reject_overloaded()
     std::size_t written = 0;
     const auto ec = co_await write_all(socket_, buffers, written);
     if (!ec)
-        co_await drain_before_close(false, linger_time);
+        co_await drain_before_close(/*is_request_whole=*/false, linger_time);
 }
 
 } // namespace coursegate::http

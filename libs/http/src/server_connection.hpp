@@ -19,7 +19,7 @@ public:
     // not counted until the proxy names a client.
     bool count_against_peer();
 
-    void begin(); // before serve()/refuse()
+    void begin(); // before serve()/reject_overloaded()
     async::task<void> serve();
     async::task<void> reject_overloaded(); // 503: too many connections
     void end();                            // after serve()/reject_overloaded(), however they ended
@@ -57,7 +57,7 @@ private:
     bool count_against_address(const std::string& address);
     bool arrived_over_tls(const http::headers& headers) const;
     async::task<void> handle_request(std::shared_ptr<exchange> current);
-    // Runs a route's code; 0 is the server's deadline. False: it overran or threw, and x->refusal says so.
+    // Runs a route's code; 0 is the server's deadline. False: it overran or threw, and current->refusal says so.
     async::task<bool> run_route_with_deadline(std::shared_ptr<exchange> current,
         std::chrono::milliseconds deadline, std::function<async::task<void>()> body);
     async::task<bool> send_response(exchange& current, response& reply);

@@ -61,7 +61,7 @@ async::task<void> connection::send_stream(std::shared_ptr<exchange> current)
     phase_ = phase::writing;
     timed_out_ = false;
     watchdog_->set_deadline(core_->settings.write_deadline);
-    const auto top = format_head(*current, current->reply, true);
+    const auto top = format_head(*current, current->reply, /*is_stream=*/true);
     const write_buffers buffers = {to_buffer(top), {}, {}};
     std::size_t written = 0;
     const auto head_failed = co_await write_all(socket_, buffers, written);

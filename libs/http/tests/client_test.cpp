@@ -7,6 +7,9 @@ using namespace coursegate;
 using namespace coursegate::http;
 using namespace coursegate::http::tests;
 
+// The spare bytes that simdjson needs behind its input (SIMDJSON_PADDING).
+constexpr std::size_t simdjson_padding = 64;
+
 TEST_CASE_METHOD(fixture, "a request goes out as asked and its response comes back whole")
 {
     stub_server stub(
@@ -18,7 +21,7 @@ TEST_CASE_METHOD(fixture, "a request goes out as asked and its response comes ba
     REQUIRE(result.has_value());
     CHECK(result->status == 200);
     CHECK(result->body == "hello");
-    CHECK(result->body.capacity() >= result->body.size() + 64);
+    CHECK(result->body.capacity() >= result->body.size() + simdjson_padding);
     CHECK(result->headers.get("X-TWO") == "2");
     CHECK(result->last_byte_at.time_since_epoch().count() > 0);
     const auto sent = stub.requests.at(0);
@@ -168,7 +171,7 @@ TEST_CASE_METHOD(fixture, "every way to end a body is understood")
         const auto result = send_to_script(respond_and_close(text));
         REQUIRE(result.has_value());
         CHECK((result->body == body));
-        CHECK(result->body.capacity() >= result->body.size() + 64);
+        CHECK(result->body.capacity() >= result->body.size() + simdjson_padding);
         CHECK_FALSE(result->headers.has("Link"));
         CHECK_FALSE(result->headers.has("Trailer"));
         CHECK(result->headers.get("Content-Encoding") != "gzip");

@@ -74,14 +74,15 @@ std::string encode_jpeg(const bitmap& image, const limits& bounds)
         }
     constexpr int max_quality = 82;
     constexpr int min_quality = 40;
-    for (int quality = max_quality;; quality -= 14) {
+    constexpr int quality_step = 14;
+    for (int quality = max_quality;; quality -= quality_step) {
         auto file = compress_jpeg(scaled, quality);
         if (file.size() <= bounds.bytes || scaled.width * scaled.height <= 64)
             return file;
         if (quality <= min_quality) {
             scaled =
                 scale_down(scaled, std::max(1, scaled.width * 3 / 4), std::max(1, scaled.height * 3 / 4));
-            quality = max_quality + 14;
+            quality = max_quality + quality_step;
         }
     }
 }

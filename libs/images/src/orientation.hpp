@@ -10,7 +10,7 @@ class orientation
 public:
     explicit orientation(std::string_view exif); // missing or invalid data means upright
 
-    // The size to scale the stored image to, so that it fits `pending` once it is upright.
+    // The size to scale the stored image to, so that it fits `bounds` once it is upright.
     dimensions scaled_size(dimensions stored, const limits& bounds) const;
     bitmap make_upright(bitmap stored) const;
 

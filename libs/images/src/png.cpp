@@ -127,7 +127,8 @@ bitmap decode_png(std::string_view file, const limits& bounds)
     const auto stored = reader.read_header();
     const orientation rotation(reader.exif());
     const auto size = rotation.scaled_size(stored, bounds);
-    const auto admission = admit_image(stored, size, 0); // interlaced and 16-bit files are read by rows, too
+    // Interlaced and 16-bit files are read by rows, too.
+    const auto admission = admit_image(stored, size, /*decoder_bytes=*/0);
     return rotation.make_upright(reader.read_pixels(stored, size));
 }
 

@@ -28,7 +28,7 @@ public:
 private:
     using color = float __attribute__((vector_size(16)));
 
-    // A source row or column falls into one of the small image, and perhaps into the next one.
+    // A source row or column contributes to one row or column of the small image, and perhaps into the next one.
     struct share
     {
         std::size_t index;

@@ -42,7 +42,7 @@ parse_result<amount> parse_amount(std::string_view text, int decimals)
         if (!(has_two_meanings && decimals > 2) && std::regex_match(normalized, match, in_groups))
             read(match[1], match[3], has_two_meanings);
         else if (std::regex_match(normalized, match, in_one))
-            read(match[1], match[2], false);
+            read(match[1], match[2], /*is_guessed=*/false);
     }
     if (!out.value) {
         out.error.text =

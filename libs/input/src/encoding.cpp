@@ -136,13 +136,13 @@ int language_score(std::string_view text)
 decoded decode_legacy(std::string_view bytes)
 {
     const auto* best_encoding = legacy_encodings.data();
-    auto limit = language_score(convert_to_utf8(bytes.substr(0, sample), best_encoding->first));
+    auto best_score = language_score(convert_to_utf8(bytes.substr(0, sample), best_encoding->first));
     for (const auto& other : legacy_encodings)
         if (const auto found = language_score(convert_to_utf8(bytes.substr(0, sample), other.first));
-            found > limit)
+            found > best_score)
         {
             best_encoding = &other;
-            limit = found;
+            best_score = found;
         }
     return {convert_to_utf8(bytes, best_encoding->first), best_encoding->second};
 }

@@ -19,6 +19,7 @@ std::uint32_t first_four_bytes(const char* bytes)
 
 std::size_t hash_slot(std::uint32_t four)
 {
+    // Knuth's multiplicative hash; the top 12 bits select one of 4,096 slots.
     return (four * 2654435761U) >> 20;
 }
 

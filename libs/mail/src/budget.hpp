@@ -1,4 +1,5 @@
-// Keeps strangers from using up the mail provider's quota. README.md has the rules.
+// A daily email budget, so that emails which anonymous visitors trigger cannot use up the mail provider's quota.
+// README.md has the rules.
 //
 // The queue's rows are the only state. An email is charged in the transaction that claims it, so a crash undoes both or
 // neither, and a retry is not charged again. Instances do not wait for each other, so each may overdraw by one email.

@@ -144,11 +144,11 @@ void enqueue(db::transaction& tx, const queued_email& email)
 
 std::optional<queued_email> claim_due_email(db::transaction& tx, int daily_budget)
 {
-    auto rows = tx.exec(take_due, true);
+    auto rows = tx.exec(take_due, /*only_first_attempts=*/true);
     if (rows.empty() && charge_next_email(tx, daily_budget))
-        rows = tx.exec(take_due, true);
+        rows = tx.exec(take_due, /*only_first_attempts=*/true);
     if (rows.empty())
-        rows = tx.exec(take_due, false);
+        rows = tx.exec(take_due, /*only_first_attempts=*/false);
     if (rows.empty())
         return std::nullopt;
     const auto& row = rows[0];
@@ -171,8 +171,8 @@ email_message to_email_message(const queued_email& email)
 }
 
 queue::queue(async::executor ex, db::pool& db, std::optional<settings> server, queue_hooks hooks)
-    : db_(db), server_(std::move(server)), hooks_(std::move(hooks)), smtp_thread_({"post", 1, 4}),
-      loop_(ex, "emails", [this] { return send_next(); })
+    : db_(db), server_(std::move(server)), hooks_(std::move(hooks)),
+      smtp_thread_({"post", /*threads=*/1, /*queue=*/4}), loop_(ex, "emails", [this] { return send_next(); })
 {
     db.on_commit(topic, loop_.waker());
     if (server_)

@@ -88,7 +88,8 @@ failure_cause cause_of(const smtp_reply& reply)
 {
     if (reply.stage == smtp_stage::session || reply.code == 421 || reply.code == 530)
         return failure_cause::sender;
-    const auto text = base::to_lower(redact(reply.text, {})); // strangers choose the words of an address
+    // Addresses are removed first: anybody can choose one that contains the words matched below.
+    const auto text = base::to_lower(redact(reply.text, {}));
     const auto status = enhanced_status_of(text);
     if (status == "4.5")
         return failure_cause::sender;

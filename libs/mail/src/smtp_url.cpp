@@ -11,7 +11,7 @@
 namespace coursegate::mail {
 namespace {
 
-// Nobody who encodes a text leaves one of these characters in it.
+// Percent-decodes a user name or password. Text with a character that encoding would have escaped is taken literally.
 std::string decode_credential(std::string_view text)
 {
     const bool is_literal = text.find_first_of("@/?#[] ") != text.npos;

@@ -125,9 +125,9 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
                 self->wake(unclaimed);
         };
         handed = std::make_shared<handoff_queue>(claim_terms{options.claimed_by + "/handed", options.claim},
-            max_handoff_rows, [wake_up] { wake_up(false); });
+            max_handoff_rows, [wake_up] { wake_up(/*unclaimed=*/false); });
         pool.attach(handed);
-        pool.on_commit("outbox", [wake_up] { wake_up(true); });
+        pool.on_commit("outbox", [wake_up] { wake_up(/*unclaimed=*/true); });
     }
 
     // Any thread. `unclaimed`: the rows are in the table only.
@@ -198,7 +198,7 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
         for (auto& row : handed->take(max_handoff_rows)) // this relay will not send them
             worker.done.unknown.push_back(row.id);
         if (!worker.done.empty())
-            co_await settle_and_claim(worker, 0);
+            co_await settle_and_claim(worker, /*limit=*/0);
     }
 
     // Processes one batch. Returns false when there was nothing to send and nothing to settle.
@@ -491,7 +491,7 @@ async::task<void> relay::stop()
     self->stopping = true;
     for (auto& worker : self->workers)
         worker->called.set();
-    co_await self->background.close(false);
+    co_await self->background.close(/*cancel=*/false);
 }
 
 async::health relay::check() const

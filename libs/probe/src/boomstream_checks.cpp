@@ -139,7 +139,8 @@ async::task<bool> boomstream_checks::add_videos()
 }
 
 // Only the name proves that a subscription is ours: the response of ppv/create has an unknown shape, and a code in it
-// may be the author's. Buyers go first, in case their codes outlive the subscription. clean_up() reads the result back.
+// may be the author's. Buyers are deleted first, in case their codes outlive the subscription. clean_up() reads the
+// result back.
 async::task<void> boomstream_checks::delete_test_subscriptions(subscriptions listed)
 {
     for (const auto& listed_entry : listed) {

@@ -11,7 +11,7 @@
 namespace coursegate::probe {
 namespace {
 
-// What boomstream-grant allows the visitors' buyer of a free lesson.
+// The device limit that boomstream-grant gives the one buyer that all visitors of a free lesson share.
 constexpr int visitors_devices = 1'000'000;
 
 // Boomstream may keep only the day.
@@ -46,7 +46,7 @@ async::task<std::optional<boomstream_checks::buyers>> boomstream_checks::list_bu
     co_return std::move(*listed);
 }
 
-// Like boomstream-grant, this allows devices to a buyer who starts with none.
+// Like boomstream-grant, this raises the device limit of a buyer whom Boomstream creates with a limit of 0.
 async::task<bool> boomstream_checks::add_buyer(std::string_view id, const buyer& student)
 {
     const auto added = co_await client_.grant(student);
@@ -128,7 +128,8 @@ async::task<void> boomstream_checks::check_deletion(const buyer& student)
         co_return;
     if (const auto entries = co_await list_buyer_entries(student); entries && !entries->empty())
         session_.record_verdict("B7", verdict::fails, "A deleted buyer is still listed.");
-    co_await expect_playback("B7", student, false, "The code of a deleted buyer still works.");
+    co_await expect_playback(
+        "B7", student, /*should_play=*/false, "The code of a deleted buyer still works.");
     session_.succeeded("B7", co_await client_.revoke(key_, student.subscription, student.hash));
 }
 
@@ -139,9 +140,10 @@ async::task<void> boomstream_checks::check_code_per_video()
         co_return;
     auto unauthorized = first;
     unauthorized.media = session_.configuration.videos[1];
+    co_await expect_playback("B11", first, /*should_play=*/true,
+        "A code does not unlock a video that is also in another subscription.");
     co_await expect_playback(
-        "B11", first, true, "A code does not unlock a video that is also in another subscription.");
-    co_await expect_playback("B11", unauthorized, false, "A code unlocks another video in the subscription.");
+        "B11", unauthorized, /*should_play=*/false, "A code unlocks another video in the subscription.");
 
     auto second = new_buyer(second_subscription_, 1);
     second.email = first.email;
@@ -149,7 +151,8 @@ async::task<void> boomstream_checks::check_code_per_video()
         co_return;
     if (const auto entries = co_await list_buyer_entries(first))
         session_.record_expectation("B10", !entries->empty(), "The second code replaced the first.");
-    co_await expect_playback("B10", second, true, "The second code for an email address does not work.");
+    co_await expect_playback(
+        "B10", second, /*should_play=*/true, "The second code for an email address does not work.");
 }
 
 async::task<void> boomstream_checks::check_shared_code()
@@ -164,8 +167,8 @@ async::task<void> boomstream_checks::check_shared_code()
         co_return;
     if (const auto entries = co_await list_buyer_entries(in_first_subscription); entries && entries->empty())
         session_.record_verdict("B2", verdict::fails, "The code was removed from its first subscription.");
-    co_await expect_playback(
-        "B2", in_second_subscription, true, "The code does not work in its second subscription.");
+    co_await expect_playback("B2", in_second_subscription, /*should_play=*/true,
+        "The code does not work in its second subscription.");
 }
 
 // A stalled player repeats addbuyer. If that refilled the devices, one code could be shared without limit.

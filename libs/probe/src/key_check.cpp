@@ -65,7 +65,9 @@ async::task<stepik_key_check> check_stepik_keys(stepik::stepik_client& client, s
     const auto course = co_await client.fetch_course(app);
     if (!course.has_value())
         co_return stepik_key_check{{problem_of(course.error(), course_not_found)}};
-    stepik_key_check out{{}, course->title, course->is_admin || course->can_manage_permissions};
+    stepik_key_check out{.problems = {},
+        .title = course->title,
+        .is_managed = course->is_admin || course->can_manage_permissions};
     const bool needs_plan = !course->needed_plan.empty();
 
     // The course's own flag is not reliable, so only a request shows whether the gradebook can be read.
@@ -78,7 +80,7 @@ async::task<stepik_key_check> check_stepik_keys(stepik::stepik_client& client, s
         out.problems.push_back(grade_book_needs_plan);
     if (!course->learners_group)
         out.problems.push_back(learners_not_visible);
-    if (!may_be_saved(out.problems, false))
+    if (!may_be_saved(out.problems, /*is_confirmed=*/false))
         co_return out;
 
     if (const auto error = co_await read_first_step(client, app, *course))

@@ -75,11 +75,12 @@ async::task<void> boomstream_checks::check_code_required(const buyer& student)
     }
     auto unauthorized = student;
     unauthorized.hash = {};
-    trusts_config_ &= co_await expect_playback("B8", unauthorized, false, "The video plays without a code.");
     trusts_config_ &= co_await expect_playback(
-        "B8", new_buyer(first_subscription_, 0), false, "The video plays with a wrong code.");
-    trusts_config_ &=
-        co_await expect_playback("B8", student, true, "The video does not play with a buyer's code.");
+        "B8", unauthorized, /*should_play=*/false, "The video plays without a code.");
+    trusts_config_ &= co_await expect_playback(
+        "B8", new_buyer(first_subscription_, 0), /*should_play=*/false, "The video plays with a wrong code.");
+    trusts_config_ &= co_await expect_playback(
+        "B8", student, /*should_play=*/true, "The video does not play with a buyer's code.");
     if (session_.configuration.ask)
         co_await check_views(
             "Open in your usual window: " + player_url(session_.configuration, student), student);

@@ -65,10 +65,10 @@ public:
     std::string describe_last_call() const; // "Call 7, GET /api/members: HTTP 403."
     bool was_rate_limited() const;
     int last_list_length(const std::string& field) const; // in the last response, before a client filtered it
-    // Judging by its first item.
+    // Whether the first item of `list` in the last response lacks the field.
     bool last_list_lacks(const std::string& list, const std::string& field) const;
 
-    // Both need settings::ask_user, and throw `interruption` after cancellation.
+    // Both need settings::ask, and throw `interruption` after cancellation.
     std::string ask_user(const std::string& question) const;
     bool confirm(const std::string& question) const;
 

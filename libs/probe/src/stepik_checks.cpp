@@ -72,7 +72,7 @@ async::task<void> stepik_checks::run()
     co_await check_joining_date();
     if (!session_.has_blocker('S')) {
         const auto check = co_await check_stepik_keys(client_, app_);
-        session_.record_key_check("S12", may_be_saved(check.problems, false));
+        session_.record_key_check("S12", may_be_saved(check.problems, /*is_confirmed=*/false));
     }
 }
 
@@ -191,7 +191,8 @@ void stepik_checks::check_tasks(const stepik::grades_page& page)
             missing.size(), tasks_.size(), theory, results->malformed));
 }
 
-// No waiting review has been recorded. Our guess is that it is started, but not passed.
+// We have never seen a real result that waits for its review. We assume that it has is_review_started and not
+// is_passed.
 void stepik_checks::check_reviews(const stepik::grades_page& page)
 {
     int reviewed = 0, waiting = 0, unmarked = 0;

@@ -36,7 +36,7 @@ private:
 
     // With the author's application: stepik_checks.cpp
     async::task<bool> read_structure();
-    // Of the last response.
+    // Checks that the items of `list` in the last response have these fields.
     void check_fields(const std::string& list, const std::vector<std::string>& fields);
     async::task<void> check_gradebook();
     void check_tasks(const stepik::grades_page& page);

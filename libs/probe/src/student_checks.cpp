@@ -57,8 +57,8 @@ async::task<void> stepik_checks::check_refresh(base::secret refresh_token)
 {
     if (!session_.record_expectation("S8", !refresh_token.empty(), "Stepik issued no refresh token."))
         co_return;
-    const stepik::application sign_in{
-        0, session_.configuration.sign_in_client_id, session_.configuration.sign_in_client_secret};
+    const stepik::application sign_in{/*course_id=*/0, session_.configuration.sign_in_client_id,
+        session_.configuration.sign_in_client_secret};
     const auto tokens =
         co_await client_.refresh_tokens(sign_in, refresh_token, stepik::call_priority::urgent);
     if (!session_.succeeded("S8", tokens))

@@ -195,7 +195,8 @@ struct daemon::impl
 
     // Start
 
-    // An exit would leave the waiting to the supervisor, and Kubernetes backs off for up to five minutes.
+    // Retries the start until the component's dependency is up. Exiting instead would be slower: Kubernetes delays a
+    // restart by up to five minutes.
     async::task<void> start_when_possible(async::component& component)
     {
         constexpr int attempts_per_reminder = 30;
@@ -426,11 +427,11 @@ struct daemon::impl
         // A running tick gets a third of the limit to finish. Then it is cancelled, which is no worse than a
         // crash.
         const auto ticks = std::make_shared<timed_task>(ex);
-        spawn_cancellable(ticks, timers_running.close(false));
+        spawn_cancellable(ticks, timers_running.close(/*cancel=*/false));
         if (!ticks->ended)
             co_await ticks->over.wait_for(limit / 3);
         if (!ticks->ended)
-            co_await run_with_timeout(limit, "timers", timers_running.close(true));
+            co_await run_with_timeout(limit, "timers", timers_running.close(/*cancel=*/true));
         for (auto component = started_components.rbegin(); component != started_components.rend();
             ++component)
         {

@@ -1,4 +1,4 @@
-// A daemon's proof, in the database, that it works. The outside check reads it from accounts.v_heartbeats.
+// A daemon's proof, in the database, that it works. External monitoring reads it from accounts.v_heartbeats.
 #pragma once
 
 #include "coursegate/amqp/consumer.hpp"

@@ -1,3 +1,4 @@
+// Lists the names of the log levels.
 #pragma once
 
 #include "coursegate/log/log.hpp"

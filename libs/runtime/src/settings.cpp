@@ -56,7 +56,7 @@ void register_password_secret(std::string_view url)
 std::optional<http::outbound_proxy> read_proxy(
     environment& env, const std::string& name, const std::string& description)
 {
-    const auto url = env.secret(name, description, false);
+    const auto url = env.secret(name, description, /*required=*/false);
     if (url.empty())
         return std::nullopt;
     register_password_secret(url.expose());

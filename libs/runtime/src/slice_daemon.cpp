@@ -145,7 +145,7 @@ struct slice_daemon::parts
     amqp::publisher publisher;
     outbox::relay relay;
     events::subscriptions subscriptions;
-    // Without batches, 2 cores empty a queue at 3,000 events a second instead of 8,000.
+    // Batching raises the throughput of a queue from 3,000 to 8,000 events a second (measured on 2 cores).
     async::batcher<handled_message> handled_batcher;
     std::optional<amqp::consumer> consumer;
 };

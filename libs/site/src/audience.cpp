@@ -14,7 +14,7 @@
 namespace coursegate::site {
 namespace {
 
-// One plan serves all kinds: it skips the branches of the others when it runs.
+// One query plan serves all kinds: at run time, PostgreSQL skips the view's branches for other kinds.
 constexpr db::statement select_audience_courses{"site.select_audience_courses", R"(
     select course_id, title, guarded_by from accounts.v_audiences
     where kind = $1 and ($2::uuid is null or item_id = $2) and ($3::bigint is null or number = $3) order by course_id)",
@@ -110,7 +110,7 @@ public:
                 return std::nullopt;
             out.parts.push_back(std::move(*part));
         }
-        // Where a filter such as "not a guest" can't be applied, nobody is chosen.
+        // Drop the courses in which the viewer lacks the right for a term such as "not a guest".
         auto& courses = out.parts.front().courses;
         std::erase_if(courses, [&](std::int64_t course) {
             return std::ranges::any_of(out.parts, [&](const audience::part& p) {
@@ -156,7 +156,8 @@ private:
     {
         const auto& kind = kind_of(term);
         const auto subject = names_a_subject(kind) ? subject_of(term) : typed_subject{};
-        // A chosen course does not hide the event or the product of another from a later term.
+        // The course filter limits only the first term's subject. A later term may name an event or a product of
+        // another course.
         if (names_a_subject(kind) && has_first_term_)
             only_course.reset();
         has_first_term_ = true;
@@ -204,7 +205,8 @@ audience require_audience(
     return std::move(*found);
 }
 
-// The terms are combined here: in one statement a wrong estimate for one of them could make all of it a nested loop.
+// The terms are combined in C++, because in one SQL statement a wrong estimate for one of them could make all of it a
+// nested loop.
 std::vector<audience_member> load_audience_members(db::transaction& tx, const audience& selection)
 {
     const auto load = [&](const audience::part& part) {

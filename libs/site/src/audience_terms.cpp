@@ -12,6 +12,8 @@
 namespace coursegate::site {
 namespace {
 
+constexpr std::int64_t max_days = 3650;
+
 bool is_positive_number(std::string_view text, std::int64_t max)
 {
     std::int64_t number = 0;
@@ -40,7 +42,7 @@ std::optional<audience_term> parse_audience_term(std::string_view text)
     if (end == std::string_view::npos)
         return std::nullopt;
     const auto subject = text.substr(end + 1);
-    if (is_positive_number(subject, takes_days ? 3650 : INT64_MAX))
+    if (is_positive_number(subject, takes_days ? max_days : INT64_MAX))
         out.subject = subject;
     else if (const auto id = base::parse_uuid(subject); id && !takes_days)
         out.subject = base::to_string(id.value());
@@ -114,10 +116,10 @@ std::string describe_audience_part(const texts::localizer& tr, const audience::p
 {
     const auto kinds = slices::row_kinds("accounts.v_audiences");
     const auto kind = std::ranges::find(kinds, part.term.kind, &slices::row_kind::name);
-    if (kind == kinds.end()) // a sent message outlives a module
+    if (kind == kinds.end()) // the kind's module was removed after the message was sent
         return part.term.kind;
     const auto days =
-        is_positive_number(part.term.subject, 3650)
+        is_positive_number(part.term.subject, max_days)
             ? tr.plural(texts::msg("{n} day"), texts::msg("{n} days"), std::stoi(part.term.subject))
             : std::string();
     return tr.text(kind->title, {{"title", part.title}, {"days", days}});

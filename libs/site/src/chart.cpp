@@ -244,7 +244,8 @@ chart_scale duration_scale(const pages& site_pages, const page_translator& tr)
     for (const auto step : round_steps(hour))
         steps.push_back(step);
     return {[&site_pages, &tr](std::int64_t ms) {
-                return ms == 0 ? "0" : format_duration(std::chrono::milliseconds(ms), site_pages, tr.seen_by);
+                return ms == 0 ? "0"
+                               : format_duration(std::chrono::milliseconds(ms), site_pages, tr.page_reader);
             },
         std::move(steps)};
 }

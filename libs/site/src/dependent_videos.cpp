@@ -5,7 +5,8 @@
 namespace coursegate::site {
 namespace {
 
-// A grant without `entitled_by` was earned or given manually, and outlasts every entitlement.
+// A grant without `entitled_by` was earned or given manually, and outlasts every entitlement. `sole` has the grants
+// that exactly one active source covers.
 constexpr db::statement select_dependent_videos{"site.select_dependent_videos", R"(
     select source, count(distinct video)::int as videos
     from (select min(e.source) as source, g.videos

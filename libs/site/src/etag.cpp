@@ -33,11 +33,11 @@ http::response with_etag(const http::request& request, http::response response)
     return response;
 }
 
-void require_etag_match(const http::request& request, const nlohmann::json& now)
+void require_etag_match(const http::request& request, const nlohmann::json& current)
 {
     const auto client_tags = request.headers.get("If-Match");
     if (client_tags && *client_tags != "*" &&
-        client_tags->find(compute_etag(http::response::json(200, now))) == std::string::npos)
+        client_tags->find(compute_etag(http::response::json(200, current))) == std::string::npos)
         throw request_error(error_kind::outdated, slug::outdated,
             "The resource has changed since you retrieved it. Retrieve it again.", "If-Match");
 }

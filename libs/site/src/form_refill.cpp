@@ -50,8 +50,8 @@ std::string type_of_control(const html_tag& tag)
     return tag.name == "input" ? tag.get("type").value_or("text") : tag.name;
 }
 
-// How many of the form's fields were sent. Nothing: a hidden field differs, so this is another form. A page generates
-// a new idempotency key each time.
+// How well the form matches the submitted fields; nullopt if a hidden field differs, because then it is another form.
+// The CSRF token and idempotency keys are ignored, because they may differ each time the page is rendered.
 std::optional<int> form_match_score(const tag_list& tags, tag_range form, const escaped_fields& submitted)
 {
     int out = 0;

@@ -86,7 +86,7 @@ http::response with_refused_field(http::response reply, const visitor& viewer)
     return reply;
 }
 
-// No page holds a file or a secret.
+// The fields would be put into the page as hidden inputs, which must never hold a file or a secret.
 bool can_resubmit_fields(const submitted_fields& submitted)
 {
     const auto is_secret = [](const auto& field) {

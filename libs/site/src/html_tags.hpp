@@ -15,7 +15,7 @@ struct html_tag
     std::string source{}; // from "<" to ">"
     std::string text{};   // what follows until the next tag
 
-    // The escaped value; empty for an attribute without one. Nothing: the tag lacks the attribute.
+    // The escaped value; empty for an attribute without one. nullopt: the tag lacks the attribute.
     std::optional<std::string> get(std::string_view attribute) const;
     // `value` is escaped already.
     void set_attribute(std::string_view attribute, std::string_view value);

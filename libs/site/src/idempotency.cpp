@@ -145,10 +145,8 @@ async::task<http::response> idempotent_write(db::pool& db, const base::keyring& 
     const http::request& request, const actor& by, std::function<stored_response(db::transaction&)> work)
 {
     const auto call = idempotent_call_of(request, by);
-    const auto response = co_await db.transact([&](db::transaction& tx) {
-        const std::function<stored_response()> now = [&] { return work(tx); };
-        return run_idempotent(tx, keys, call, now);
-    });
+    const auto response = co_await db.transact(
+        [&](db::transaction& tx) { return run_idempotent(tx, keys, call, [&] { return work(tx); }); });
     co_return to_response(response);
 }
 

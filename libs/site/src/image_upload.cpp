@@ -55,8 +55,8 @@ struct upload_service final : boost::asio::execution_context::service
     }
 
     std::map<base::uuid, std::weak_ptr<upload_queue>> queues;
-    std::unique_ptr<async::thread_pool> thread =
-        std::make_unique<async::thread_pool>(async::thread_pool_settings{"pictures", 1, 8, true});
+    std::unique_ptr<async::thread_pool> thread = std::make_unique<async::thread_pool>(
+        async::thread_pool_settings{.name = "pictures", .threads = 1, .queue = 8, .low_priority = true});
 };
 
 template <class F>
@@ -71,7 +71,7 @@ async::task<std::invoke_result_t<F&>> run_in_upload_turn(base::uuid user_id, F w
         turn = co_await queue->waiting.wait(executor, std::chrono::steady_clock::now() + upload_turn_timeout);
     if (!turn)
         throw async::busy("too many images from one user");
-    // Otherwise a user could queue more work by abandoning requests.
+    // Skip the work if its request is gone. Otherwise a user could queue more work by abandoning requests.
     const auto is_awaited = std::make_shared<bool>();
     auto unless_abandoned = [caller = std::weak_ptr(is_awaited), work = std::move(work)] {
         if (caller.expired())

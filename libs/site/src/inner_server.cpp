@@ -36,8 +36,9 @@ public:
     async::task<std::string> hash_body(const std::string& body)
     {
         if (!thread_) {
-            // web-gateway's budget admits fewer long bodies at a time than may wait here.
-            const async::thread_pool_settings single_thread{"hashing-bodies", 1, 4096, true};
+            // The queue never fills, because web-gateway's memory budget admits fewer long bodies at a time.
+            const async::thread_pool_settings single_thread{
+                .name = "hashing-bodies", .threads = 1, .queue = 4096, .low_priority = true};
             thread_.emplace(single_thread);
         }
         auto work = [&body] { return base::sha256(body); };

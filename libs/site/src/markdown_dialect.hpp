@@ -1,5 +1,6 @@
 // Where our Markdown differs from CommonMark. Characters that people seldom mean as markup are hidden from cmark behind
-// private-use code points. Unlike a backslash, this works in code and in URLs too, so no second parser has to find those.
+// private-use code points. Unlike a backslash, this works in code and in URLs too, so no second parser has to find
+// those.
 #pragma once
 
 #include <string>

@@ -91,7 +91,7 @@ bool is_falsy(const mustache::value& content)
         return (*json)->is_array() && (*json)->empty();
     if (const auto* all = std::get_if<const mustache::list*>(&content))
         return (*all)->is_empty();
-    return content.index() == 0;
+    return std::holds_alternative<std::monostate>(content);
 }
 
 } // namespace
@@ -171,7 +171,7 @@ mustache::value mustache::find(const scopes& stack, const std::vector<std::strin
         if (std::holds_alternative<bool>(*scope)) // most sections are conditions, which have no members
             continue;
         auto found = find_member(*scope, path.front());
-        if (found.index() == 0 && !has_null_member(*scope, path.front()))
+        if (std::holds_alternative<std::monostate>(found) && !has_null_member(*scope, path.front()))
             continue;
         for (std::size_t i = 1; i < path.size(); ++i)
             found = find_member(found, path[i]);

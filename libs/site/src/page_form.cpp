@@ -71,7 +71,7 @@ bool is_from_stale_page(const request_error& error)
 form submitted_form(const http::request& request, const form::limits& bounds)
 {
     auto out = form::parse(request.body, bounds);
-    out.text("csrf");
+    out.text("csrf"); // marks the field as read
     return out;
 }
 

@@ -72,11 +72,11 @@ chart period_chart(const page_translator& tr, const report_period& period, std::
     for (std::size_t i = 0; i + 1 < period.bounds.size(); ++i) {
         const auto from = period.bounds[i];
         if (is_hourly) {
-            const auto hour = format_hour(from, tr.seen_by) + ":00";
+            const auto hour = format_hour(from, tr.page_reader) + ":00";
             out.points.push_back({hour, hour});
         }
         else
-            out.points.push_back({short_date(from, tr.seen_by),
+            out.points.push_back({short_date(from, tr.page_reader),
                 tr.format_day(from) + (is_weekly ? " – " + tr.format_last_day(period.bounds[i + 1]) : "")});
     }
     return out;

@@ -155,10 +155,10 @@ std::optional<std::int64_t> body_reader::optional_integer(const char* name)
     return as_integer(*value, name);
 }
 
-std::optional<int> body_reader::optional_integer(const char* name, int min_value, int limit)
+std::optional<int> body_reader::optional_integer(const char* name, int min_value, int max_value)
 {
     const auto value = optional_integer(name);
-    return value ? std::optional<int>(validate_range(*value, field_path(name), min_value, limit))
+    return value ? std::optional<int>(validate_range(*value, field_path(name), min_value, max_value))
                  : std::nullopt;
 }
 
@@ -251,13 +251,14 @@ std::vector<body_reader> body_reader::objects(const char* name, std::size_t limi
 
 std::string body_reader::reason()
 {
-    return validate_line(text("reason"), "reason", 500, 1);
+    return validate_line(text("reason"), "reason", 500, /*min_length=*/1);
 }
 
 std::optional<std::string> body_reader::optional_reason()
 {
     const auto reason_text = optional_text("reason");
-    return reason_text ? std::optional(validate_line(*reason_text, "reason", 500, 1)) : std::nullopt;
+    return reason_text ? std::optional(validate_line(*reason_text, "reason", 500, /*min_length=*/1))
+                       : std::nullopt;
 }
 
 std::optional<std::string> body_reader::note_for_student()
@@ -310,10 +311,10 @@ std::int64_t query_reader::required_id(const char* name)
     return *value;
 }
 
-int query_reader::limit(int fallback, int limit)
+int query_reader::limit(int fallback, int max_value)
 {
     const auto value = text("limit");
-    return value ? static_cast<int>(validate_number(*value, "limit", 1, limit)) : fallback;
+    return value ? static_cast<int>(validate_number(*value, "limit", 1, max_value)) : fallback;
 }
 
 std::optional<base::uuid> query_reader::cursor()

@@ -9,7 +9,7 @@ namespace {
 struct school_state
 {
     std::mutex mutex;
-    school now;
+    school branding;
 };
 
 school_state& global_school()
@@ -23,13 +23,13 @@ school_state& global_school()
 void set_school(school branding)
 {
     const std::lock_guard lock(global_school().mutex);
-    global_school().now = std::move(branding);
+    global_school().branding = std::move(branding);
 }
 
 school current_school()
 {
     const std::lock_guard lock(global_school().mutex);
-    return global_school().now;
+    return global_school().branding;
 }
 
 std::string name_of_school()

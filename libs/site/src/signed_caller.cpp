@@ -150,7 +150,8 @@ std::string sign_caller(
     all["who"] = json_of(sender.viewer);
     all["address"] = sender.address;
     all["request_id"] = sender.request_id;
-    // A member and no part of signature_of(), so that the daemons of the previous version accept the signature.
+    // The hash is in the payload, and not an input of signature_of(), so that daemons of the previous version still
+    // accept the signature.
     all["headers"] = base::to_base64url(base::sha256(request.headers));
     const auto payload = base::to_base64url(all.dump());
     return payload + "." + base::to_base64url(signature_of(token, payload, request));

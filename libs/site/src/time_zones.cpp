@@ -70,10 +70,10 @@ std::string canonical_zone_name(std::string_view time_zone)
     std::string out(time_zone);
     if (std::binary_search(all.begin(), all.end(), out))
         return out;
-    std::error_code none;
-    const auto file = std::filesystem::canonical(tzdata + out, none);
-    const auto now = none ? std::string() : file.lexically_relative(tzdata).string();
-    return std::binary_search(all.begin(), all.end(), now) ? now : out;
+    std::error_code error;
+    const auto file = std::filesystem::canonical(tzdata + out, error);
+    const auto link_target = error ? std::string() : file.lexically_relative(tzdata).string();
+    return std::binary_search(all.begin(), all.end(), link_target) ? link_target : out;
 }
 
 } // namespace coursegate::site

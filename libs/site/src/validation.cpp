@@ -27,7 +27,7 @@ bool is_alnum(char c)
     return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
-// The code point that starts at text[at] and its length, or length 0 when there is none.
+// Decodes the code point at `pos` into `point`. Returns its length in bytes, or 0 if it is invalid.
 std::size_t decode_utf8_at(std::string_view text, std::size_t pos, char32_t& point)
 {
     const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
@@ -119,13 +119,13 @@ std::string validate_subscription_code(std::string_view text, const std::string&
 }
 
 std::string validate_line(
-    std::string_view text, const std::string& field, std::size_t limit, std::size_t min_value)
+    std::string_view text, const std::string& field, std::size_t limit, std::size_t min_length)
 {
     if (!is_utf8(text))
         throw invalid(field, "Must be valid UTF-8 text.");
     auto line = input::clean_text(text);
     const auto length = utf8_length(line);
-    if (length < min_value)
+    if (length < min_length)
         throw validation_error(field, texts::msg("This field is required."));
     if (length > limit)
         throw validation_error(field, texts::msg("This text is too long. The limit is {max} characters."),
@@ -156,14 +156,14 @@ std::int64_t validate_id(std::int64_t value, const std::string& field)
 }
 
 std::int64_t validate_range(
-    std::int64_t value, const std::string& field, std::int64_t min_value, std::int64_t limit)
+    std::int64_t value, const std::string& field, std::int64_t min_value, std::int64_t max_value)
 {
-    if (value < min_value && limit >= std::numeric_limits<std::int32_t>::max()) // only the type's limit
+    if (value < min_value && max_value >= std::numeric_limits<std::int32_t>::max()) // only the type's limit
         throw validation_error(field, texts::msg("Enter a number that is at least {least}."),
             {{"least", std::to_string(min_value)}});
-    if (value < min_value || value > limit)
+    if (value < min_value || value > max_value)
         throw validation_error(field, texts::msg("Enter a number between {least} and {max}."),
-            {{"least", std::to_string(min_value)}, {"max", std::to_string(limit)}});
+            {{"least", std::to_string(min_value)}, {"max", std::to_string(max_value)}});
     return value;
 }
 
@@ -184,9 +184,9 @@ base::time_point validate_time(std::string_view text, const std::string& field)
 }
 
 std::int64_t validate_number(
-    std::string_view text, const std::string& field, std::int64_t min_value, std::int64_t limit)
+    std::string_view text, const std::string& field, std::int64_t min_value, std::int64_t max_value)
 {
-    return validate_range(value_or_throw(input::parse_integer(text), field), field, min_value, limit);
+    return validate_range(value_or_throw(input::parse_integer(text), field), field, min_value, max_value);
 }
 
 std::int64_t validate_stepik_id(std::string_view text, const std::string& field)

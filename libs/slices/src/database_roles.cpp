@@ -53,7 +53,7 @@ constexpr db::statement find_relations{"slices.find_relations",
     " where n.nspname = $1 and c.relkind in ('r', 'p', 'v', 'm', 'S') order by 1"};
 constexpr db::statement find_view{"slices.find_view",
     "select exists (select from pg_class c join pg_namespace n on n.oid = c.relnamespace"
-    " where n.nspname = $1 and c.relname = $2 and c.relkind in ('v', 'm')) as there"};
+    " where n.nspname = $1 and c.relname = $2 and c.relkind in ('v', 'm')) as does_exist"};
 constexpr db::statement find_daemon_roles{"slices.find_daemon_roles", R"(
     select r.rolname from pg_class c cross join aclexplode(c.relacl) a join pg_roles r on r.oid = a.grantee
     where c.relname = 'outbox' and a.privilege_type = 'INSERT' and a.grantee <> c.relowner)"};
@@ -111,7 +111,7 @@ void create_or_alter(transaction& tx, const role_setting& login, const slice& de
             "owner): use another role",
             login.role, login.service));
     if (!known.empty() && !db::get<bool>(known[0], "may_alter"))
-        return; // it was made for us, and only gets its privileges
+        return; // an administrator manages this role, so we only grant it privileges
     if (known.empty())
         tx.exec_script(fmt::format("create role {} login", quote_identifier(login.role)));
     else if (!db::get<bool>(known[0], "rolcanlogin"))
@@ -184,7 +184,7 @@ void grant_reads(transaction& tx, const std::string& role, const slice& declared
     for (const auto& view : declared.reads) {
         const auto dot = view.find('.');
         const auto schema = view.substr(0, dot), relation = view.substr(dot + 1);
-        if (!db::get<bool>(tx.exec(find_view, schema, relation)[0], "there")) {
+        if (!db::get<bool>(tx.exec(find_view, schema, relation)[0], "does_exist")) {
             // The slice that owns the view may be installed later; libs/slices' own tests require all views.
             log::warning("a declared view does not exist", {{"service", declared.service}, {"view", view}});
             continue;
@@ -248,7 +248,8 @@ std::set<std::string> daemon_roles(transaction& tx)
 
 void revoke_role(transaction& tx, const std::string& role)
 {
-    revoke_all(tx, {role_setting{"", role, ""}}, db::get<std::string>(tx.exec(who_am_i)[0], "database"));
+    revoke_all(tx, {role_setting{/*service=*/"", role, /*password=*/""}},
+        db::get<std::string>(tx.exec(who_am_i)[0], "database"));
 }
 
 // One idempotent transaction: a crash before its commit changes nothing.

@@ -14,7 +14,7 @@ void lock_roles(db::transaction& tx);
 // The roles of the installed daemons, whatever the operator has named them.
 std::set<std::string> daemon_roles(db::transaction& tx);
 
-// Takes all rights in this database. The role itself stays, because it may serve another database.
+// Revokes all of the role's rights in this database. The role itself stays, because it may serve another database.
 void revoke_role(db::transaction& tx, const std::string& role);
 
 } // namespace coursegate::slices

@@ -92,7 +92,7 @@ void unbind_work_of(const slice& disabled, std::vector<slice>& others)
 {
     for (auto& s : others)
         for (auto& q : s.queues)
-            for (const auto& key : disabled.works)
+            for (const auto& key : disabled.work_items)
                 std::erase(q.bindings, key);
 }
 
@@ -115,8 +115,8 @@ std::vector<slice> read_slices(const module_set* modules)
         out.push_back(std::move(declared));
     }
     link_slices(out);
-    for (const auto& name : disabled)
-        unbind_work_of(name, out);
+    for (const auto& disabled_module : disabled)
+        unbind_work_of(disabled_module, out);
     return out;
 }
 
@@ -208,7 +208,7 @@ amqp::topology full_topology()
 std::vector<db::migration> migrations()
 {
     std::vector<db::migration> out;
-    // A module requires more modules in all than any module that it requires, so that number orders them.
+    // A topological order: a module has more transitive requirements than any module that it requires.
     std::map<std::size_t, std::vector<const slice*>> by_rank;
     for (const auto& declared : enabled_slices())
         by_rank[declared.is_module ? with_required({declared.service}).size() : 0].push_back(&declared);

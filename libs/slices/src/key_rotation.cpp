@@ -14,6 +14,8 @@ namespace {
 
 constexpr std::int64_t pages_at_once = 32;
 
+// Returns the stored key. A slice without a row gets the new key $1. A row without a key marks a slice that already has
+// HMACs, and gets $2, the key that made them.
 constexpr db::statement save_lookup_key{"slices.save_lookup_key", R"(
     insert into lookup_key as k (key_ciphertext) values ($1)
     on conflict (is_singleton) do update set key_ciphertext = coalesce(k.key_ciphertext, $2) returning key_ciphertext)"};
@@ -22,9 +24,9 @@ constexpr db::statement count_pages{"slices.count_pages",
     "select pg_relation_size($1::regclass) / current_setting('block_size')::bigint as pages"};
 
 // Builds "select … union all select …" over every column whose name ends in _ciphertext.
-constexpr db::statement select_box_columns{"slices.select_box_columns", R"(
+constexpr db::statement select_ciphertext_columns{"slices.select_ciphertext_columns", R"(
     select coalesce(string_agg(format('select %I as box from %s', attname, attrelid::regclass), ' union all '),
-      'select null::bytea as box') as boxes
+      'select null::bytea as box') as union_sql
     from pg_attribute join pg_class c on c.oid = attrelid
     where relkind = 'r' and relpersistence = 'p' and atttypid = 'bytea'::regtype and attname like '%\_ciphertext'
       and not attisdropped)"};
@@ -53,7 +55,7 @@ tally reencrypt_pages(
     tally out;
     std::vector<std::string> positions, ciphertexts;
     for (const auto& stored :
-        tx.exec({"slices.select_old_boxes", select, db::plan_each_call}, fmt::format("({},0)", first),
+        tx.exec({"slices.select_old_ciphertexts", select, db::plan_each_call}, fmt::format("({},0)", first),
             fmt::format("({},0)", first + pages_at_once), db::bytea_param(mark)))
     {
         const auto row = db::get<std::string>(stored, "row");
@@ -68,7 +70,7 @@ tally reencrypt_pages(
         }
     }
     if (!positions.empty())
-        tx.exec({"slices.seal_boxes_anew", update, db::plan_each_call}, positions,
+        tx.exec({"slices.update_ciphertexts", update, db::plan_each_call}, positions,
             db::bytea_array_param(ciphertexts));
     out.reencrypted = static_cast<std::int64_t>(positions.size());
     out.pages = db::get<std::int64_t>(tx.exec(count_pages, column.table)[0], "pages");
@@ -80,7 +82,7 @@ tally reencrypt_pages(
 async::task<void> load_lookup_key(db::pool& db, const slice& declared, base::keyring& keys)
 {
     const auto table = declared.schemas.front() + ".lookup_key";
-    const base::encryption_context owner{table, "key_ciphertext", "t"};
+    const base::encryption_context owner{table, "key_ciphertext", "t"}; // "t" is the row's key, is_singleton
     const auto fresh = keys.encrypt(owner, base::secret(base::random_bytes(32)));
     const auto known = keys.encrypt(owner, keys.lookup_key());
     const auto ciphertext = co_await db.transact([&](db::transaction& tx) {
@@ -115,12 +117,12 @@ async::task<void> reencrypt_columns(db::pool& db, const slice& declared, const b
 
 std::map<std::string, std::int64_t> count_encrypted_by_key(db::transaction& tx)
 {
-    const auto every = db::get<std::string>(tx.exec(select_box_columns)[0], "boxes");
-    const auto count = "select substr(box, 1, 5) as mark, count(*) as boxes from (" + every +
+    const auto all_ciphertexts = db::get<std::string>(tx.exec(select_ciphertext_columns)[0], "union_sql");
+    const auto count = "select substr(box, 1, 5) as mark, count(*) as total from (" + all_ciphertexts +
                        ") b where octet_length(box) > 5 group by 1";
     std::map<std::string, std::int64_t> out;
-    for (const auto& r : tx.exec({"slices.boxes_by_mark", count, db::plan_each_call}))
-        out.emplace(db::get_bytes(r, "mark"), db::get<std::int64_t>(r, "boxes"));
+    for (const auto& r : tx.exec({"slices.count_by_key_prefix", count, db::plan_each_call}))
+        out.emplace(db::get_bytes(r, "mark"), db::get<std::int64_t>(r, "total"));
     return out;
 }
 

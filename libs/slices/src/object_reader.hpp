@@ -39,7 +39,7 @@ public:
     void reject_unknown(const std::set<std::string_view>& known_keys) const;
 
     bool has(const char* name) const;
-    // required; the members below are optional
+    // text() requires its member. For the functions below it, the member is optional.
     std::string text(const char* name, const text_format& format) const;
     std::vector<std::string> texts(const char* name, const text_format& format) const;
     int number(const char* name, int fallback) const; // 1 or more

@@ -174,7 +174,7 @@ route read_route(const object_reader& reader)
     out.uses_microphone = has(uses, "microphone");
     out.uses_video = has(uses, "video");
     out.uses_wasm = has(uses, "wasm");
-    // Its shell allows video.
+    // Of these features, the Mini App's shell allows only video.
     const bool suits_app = !out.uses_camera && !out.uses_microphone && !out.uses_wasm;
     if (!uses.empty() && (is_api || (out.app && !suits_app) || out.open_to == audience::providers))
         reader.throw_invalid("uses", "is allowed only on pages outside the Mini App");
@@ -329,7 +329,7 @@ extension_point read_extension_point(const object_reader& reader, const slice& o
         reader.throw_invalid("columns", "must list at least one column");
     for (const auto& column : reader.texts("optional_columns", typed_column_form)) {
         const auto parts = split_once(column, " ");
-        out.columns.push_back({std::string(parts.first), std::string(parts.second), true});
+        out.columns.push_back({std::string(parts.first), std::string(parts.second), /*is_optional=*/true});
     }
     if (reader.has("on_change"))
         out.on_change = reader.text("on_change", table_form);
@@ -383,7 +383,7 @@ void read_connections(const object_reader& reader, slice& out)
     for (const auto& key : reader.texts("work_items", key_form)) {
         if (!subscribes_to(out, key))
             reader.throw_invalid("work_items", "names '" + key + "', which none of its queues subscribes to");
-        out.works.push_back(key);
+        out.work_items.push_back(key);
     }
     reader.for_each_object("routes", [&](const object_reader& r) { out.routes.push_back(read_route(r)); });
     reader.for_each_object("navigation", [&](const object_reader& n) { read_navigation(n, out); });
@@ -506,10 +506,10 @@ slice read_slice(
 void link_slices(std::vector<slice>& all)
 {
     owners known;
-    std::vector<std::string> news;
+    std::vector<std::string> public_events; // what the binding "*" stands for
     std::map<std::string, std::string> works;
     for (const auto& s : all)
-        for (const auto& key : s.works)
+        for (const auto& key : s.work_items)
             works.emplace(key, s.service);
     for (const auto& declared : all) {
         for (const auto& schema : declared.schemas)
@@ -532,8 +532,8 @@ void link_slices(std::vector<slice>& all)
             known.claim_unique_name(declared, "route", r.method + " " + r.path);
         check_path_conflicts(declared, all);
         for (const auto& key : declared.publishes)
-            if (!works.contains(key) && !has(news, key))
-                news.push_back(key);
+            if (!works.contains(key) && !has(public_events, key))
+                public_events.push_back(key);
     }
     for (const auto& declared : all)
         for (const auto& declared_route : declared.routes)
@@ -544,7 +544,7 @@ void link_slices(std::vector<slice>& all)
     for (auto& declared : all)
         for (auto& queue : declared.queues) {
             if (has(queue.bindings, every_event))
-                queue.bindings = news;
+                queue.bindings = public_events;
             for (const auto& key : queue.bindings)
                 if (const auto found = works.find(key);
                     found != works.end() && found->second != declared.service)

@@ -14,8 +14,8 @@ namespace coursegate::slices {
 namespace {
 
 // The view's comment stores the query that the view was built from.
-constexpr db::statement find_joined{
-    "slices.find_joined", "select coalesce(obj_description($1::regclass, 'pg_class'), '') as joined"};
+constexpr db::statement select_view_comment{
+    "slices.select_view_comment", "select coalesce(obj_description($1::regclass, 'pg_class'), '') as query"};
 constexpr db::statement find_missing{"slices.find_missing", R"(
     select array(select name from unnest($2::text[]) with ordinality n (name, place)
       where not exists (select from pg_attribute where attrelid = to_regclass($1) and attname = name and not attisdropped)
@@ -98,7 +98,7 @@ void replace_union_view(
     db::transaction& tx, const extension_point& point, const std::vector<extension>& parts)
 {
     const auto query = union_select_sql(tx, point, parts);
-    if (db::get<std::string>(tx.exec(find_joined, point.view)[0], "joined") == query)
+    if (db::get<std::string>(tx.exec(select_view_comment, point.view)[0], "query") == query)
         return;
     std::vector<std::string> services;
     for (const auto& part : parts)

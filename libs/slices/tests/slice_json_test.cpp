@@ -86,7 +86,7 @@ TEST_CASE("a slice says what it serves behind web-gateway, and who may call it")
     CHECK(slice.extends("access.v_entitlements"));
     CHECK_FALSE(slice.extends("access.v_reserved_courses"));
     CHECK(slice.extension_points.at(0).columns.at(0).type == "double precision");
-    CHECK(slice.works == std::vector<std::string>{"refund_due.v1"});
+    CHECK(slice.work_items == std::vector<std::string>{"refund_due.v1"});
 }
 
 TEST_CASE("a wrong slice.json is rejected with the name of the file and the member")

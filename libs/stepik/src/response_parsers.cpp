@@ -417,7 +417,7 @@ base::result<list_response<course_response>> parse_courses(std::string& body)
 {
     return parse_objects<course_response>(
         body, "courses", [](course_response& course, std::string_view key, od::value& value) {
-            const auto mark = [&course, key](std::string_view text) {
+            const auto add_to_version_tag = [&course, key](std::string_view text) {
                 (course.version_tag += key) += '=';
                 course.version_tag.append(text) += ';';
             };
@@ -432,7 +432,7 @@ base::result<list_response<course_response>> parse_courses(std::string& body)
                 std::string list;
                 for (const auto id : course.sections)
                     list += std::to_string(id) + ",";
-                mark(list);
+                add_to_version_tag(list);
             }
             else if (key == "learners_count")
                 course.learners_count = read_int(value);
@@ -443,12 +443,12 @@ base::result<list_response<course_response>> parse_courses(std::string& body)
             else if (key == "is_public" || key == "is_enabled") {
                 auto& flag = key == "is_public" ? course.is_public : course.is_enabled;
                 flag = read_bool(value).value_or(flag);
-                mark(flag ? "true" : "false");
+                add_to_version_tag(flag ? "true" : "false");
             }
             else if (key == "total_units" || key == "lessons_count" || key == "quizzes_count")
-                mark(std::to_string(read_integer(value).value_or(-1)));
+                add_to_version_tag(std::to_string(read_integer(value).value_or(-1)));
             else if (key == "update_date")
-                mark(read_string(value).value_or(""));
+                add_to_version_tag(read_string(value).value_or(""));
             else if (key == "enrollment")
                 course.is_enrolled = value_or_throw(value.type()) != json_type::null;
             else if (key == "actions" && value_or_throw(value.type()) == json_type::object)

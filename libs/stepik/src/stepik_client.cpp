@@ -19,6 +19,7 @@ using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
 constexpr int max_member_pages = 3;            // in case Stepik ignores the filter by user
+constexpr int max_pages_per_batch = 50;        // in case has_next never becomes false
 constexpr int calls_to_isolate = 24;           // to find the object that breaks a batch
 constexpr auto default_backoff = 5s;           // a 429 without Retry-After
 constexpr auto token_backoff = 60s;            // after too many token requests
@@ -359,7 +360,7 @@ async::task<base::result<T>> stepik_client::call_with_retries(const application&
     base::backoff::limits limits;
     limits.first = 400ms;
     limits.max_delay = 4s;
-    base::backoff rest{limits};
+    base::backoff backoff{limits};
     for (int attempt = 1;; ++attempt) {
         std::optional<base::error> failure;
         {
@@ -381,7 +382,7 @@ async::task<base::result<T>> stepik_client::call_with_retries(const application&
             clock::now() - begun > slow_call_threshold)
             co_return *failure;
         if (!is_limited) // the budget's pause is the backoff
-            co_await async::sleep_for(rest.next());
+            co_await async::sleep_for(backoff.next());
     }
 }
 
@@ -560,7 +561,7 @@ async::task<base::result<objects<T>>> stepik_client::fetch_by_ids(const applicat
             for (auto& item : reply->items)
                 if (out.missing.erase(item.id) > 0)
                     out.items.push_back(std::move(item));
-            has_next = reply->has_next && page < 50;
+            has_next = reply->has_next && page < max_pages_per_batch;
         }
     }
     co_return out;
@@ -642,7 +643,7 @@ async::task<base::result<list_response<submission>>> stepik_client::fetch_submis
         {"/api/submissions?step=" + std::to_string(step_id) +
                 "&status=correct&order=desc&page=" + std::to_string(page),
             "submissions", call_priority::scheduled},
-        [](raw_response& raw) { return parse_submissions(raw.body); }, 1);
+        [](raw_response& raw) { return parse_submissions(raw.body); }, /*attempt_count=*/1);
 }
 
 async::task<base::result<list_response<submission_attempt>>> stepik_client::fetch_attempts(
@@ -650,7 +651,7 @@ async::task<base::result<list_response<submission_attempt>>> stepik_client::fetc
 {
     return call_with_retries<list_response<submission_attempt>>(
         app, {"/api/attempts" + query_of_ids(ids), "attempts", call_priority::scheduled},
-        [](raw_response& raw) { return parse_attempts(raw.body); }, 1);
+        [](raw_response& raw) { return parse_attempts(raw.body); }, /*attempt_count=*/1);
 }
 
 async::task<base::result<course_response>> stepik_client::course_of_student(
@@ -659,10 +660,10 @@ async::task<base::result<course_response>> stepik_client::course_of_student(
     const std::function<base::result<course_response>(raw_response&)> parse = [&student](raw_response& raw) {
         return parse_course(raw.body, student.course_id);
     };
-    const application none;
+    const application no_application;
     std::string path = "/api/courses/" + std::to_string(student.course_id);
-    co_return co_await call_with_retries<course_response>(
-        none, {std::move(path), "course-of-student", priority}, parse, settings_.max_attempts, &student);
+    co_return co_await call_with_retries<course_response>(no_application,
+        {std::move(path), "course-of-student", priority}, parse, settings_.max_attempts, &student);
 }
 
 async::task<base::result<list_response<step_progress>>> stepik_client::fetch_progresses(
@@ -672,13 +673,13 @@ async::task<base::result<list_response<step_progress>>> stepik_client::fetch_pro
     const std::function<base::result<list>(raw_response&)> parse = [](raw_response& raw) {
         return parse_progresses(raw.body);
     };
-    const application none;
+    const application no_application;
     const std::string first_page = "/api/progresses" + query_of_ids(step_ids, step_progress_prefix);
     list all;
     for (std::size_t page = 1; page <= step_ids.size(); ++page) {
         std::string path = page == 1 ? first_page : first_page + "&page=" + std::to_string(page);
-        const auto response = co_await call_with_retries<list>(
-            none, {std::move(path), "progresses", priority}, parse, settings_.max_attempts, &student);
+        const auto response = co_await call_with_retries<list>(no_application,
+            {std::move(path), "progresses", priority}, parse, settings_.max_attempts, &student);
         if (!response.has_value())
             co_return response.error();
         all.items.insert(all.items.end(), response->items.begin(), response->items.end());
@@ -699,9 +700,9 @@ async::task<base::result<bool>> stepik_client::is_token_of(
             return users.error();
         return std::ranges::count(users->items, user, &user_response::id) > 0;
     };
-    const application none;
+    const application no_application;
     co_return co_await call_with_retries<bool>(
-        none, {"/api/stepics/1", "stepics", priority}, parse, settings_.max_attempts, &student);
+        no_application, {"/api/stepics/1", "stepics", priority}, parse, settings_.max_attempts, &student);
 }
 
 async::task<base::result<issued_tokens>> stepik_client::refresh_tokens(

@@ -31,7 +31,7 @@ broker::broker(const amqp::topology& topology, bool settle) : impl_(std::make_un
     options.addresses = amqp::parse_addresses(base::secret(impl_->url));
     options.prefix = "test_" + base::to_hex(base::random_bytes(6));
     options.connection_name = "testkit";
-    // Allows for a busy disk; below the outbox's claim.
+    // Long enough for a busy disk, and shorter than the outbox's claim on a message.
     options.confirm_deadline = std::chrono::milliseconds(20'000);
     // Beside other tests a login has taken over 3 s.
     options.connect_timeout = std::chrono::milliseconds(30'000);

@@ -32,7 +32,7 @@ constexpr db::statement take_advisory_lock{
 constexpr db::statement release_advisory_lock{
     "testkit.release_advisory_lock", "select pg_advisory_unlock(7162821711433591668)"};
 constexpr db::statement find_database{
-    "testkit.find_database", "select exists (select from pg_database where datname = $1) as there"};
+    "testkit.find_database", "select exists (select from pg_database where datname = $1) as does_exist"};
 constexpr db::statement list_templates{"testkit.list_templates",
     "select datname from pg_database where datname like 'coursegate\\_template\\_%' order by oid desc"};
 
@@ -144,8 +144,9 @@ void create_template_database(db::session& server, const std::string& url,
 
 bool database_exists(db::session& server, const std::string& database)
 {
-    return server.transact(
-        [&](db::transaction& tx) { return db::get<bool>(tx.exec(find_database, database)[0], "there"); });
+    return server.transact([&](db::transaction& tx) {
+        return db::get<bool>(tx.exec(find_database, database)[0], "does_exist");
+    });
 }
 
 std::string template_name(const test_schema& schema)

@@ -115,8 +115,8 @@ struct tcp_proxy::impl
 
     void reset_connections()
     {
-        const auto now = links; // reset() ends their coroutines, which leave the list
-        for (const auto& l : now)
+        const auto open_links = links; // reset() ends their coroutines, which leave the list
+        for (const auto& l : open_links)
             l->reset();
     }
 
@@ -154,9 +154,9 @@ struct tcp_proxy::impl
         }
         proxied->client.set_option(tcp::no_delay(true), error);
         proxied->server.set_option(tcp::no_delay(true), error);
-        asio::co_spawn(loop, forward_bytes(proxied, false),
+        asio::co_spawn(loop, forward_bytes(proxied, /*to_server=*/false),
             [this, proxied](std::exception_ptr) { remove_link(proxied); });
-        co_await forward_bytes(proxied, true);
+        co_await forward_bytes(proxied, /*to_server=*/true);
         remove_link(proxied);
     }
 

@@ -21,7 +21,7 @@ std::string format_phrase(const localizer& tr, const time_writer& time, const ph
         args.emplace_back("list", join_phrases(tr, time, sentence.list, "; "));
     if (!sentence.plural.empty())
         return tr.plural(sentence.text, sentence.plural, sentence.count, args);
-    // They are not placeholders.
+    // Without values, braces in the text are literal, and translating would drop them as placeholders.
     const bool quotes_braces = args.empty() && sentence.text.find('{') != sentence.text.npos;
     return sentence.text.empty() || quotes_braces ? sentence.text : tr.text(sentence.text, args);
 }

@@ -53,7 +53,7 @@ std::string_view month_name(int month)
     }
 }
 
-// Before the eleventh hour Ukrainian has another word for "at".
+// Ukrainian writes "at" as "об" before a vowel, which among the hours only eleven begins with.
 std::string fix_ukrainian_preposition(std::string text)
 {
     constexpr std::string_view original = " о 11:", better = " об 11:";

@@ -17,7 +17,8 @@ namespace coursegate::billing {
 namespace {
 
 constexpr std::chrono::seconds crypto_pay_timeout{10};
-constexpr std::int64_t max_invoice_seconds = 2'678'400; // seconds
+constexpr std::int64_t max_invoice_seconds =
+    2'678'400; // 31 days, Crypto Pay's longest lifetime of an invoice
 constexpr int invoices_per_page = 1000;
 constexpr std::chrono::minutes crypto_pay_clock_skew{5};
 
@@ -131,7 +132,7 @@ async::task<account_mode> crypto_pay::verify_account(const provider_account& acc
 async::task<payment_response> crypto_pay::create_payment(
     const provider_account& account, const payment_request& request)
 {
-    // The newest come first.
+    // On a retry, look for an invoice that the earlier call has created. The list has the newest invoices first.
     for (int offset = 0; request.is_retry; offset += invoices_per_page) {
         nlohmann::json params{{"offset", offset}, {"count", invoices_per_page}};
         const auto reply = co_await call_api(account, "getInvoices", std::move(params));

@@ -66,8 +66,8 @@ struct payment_request
 {
     base::uuid payment_id{};
     base::uuid provider_idempotency_key{};
-    base::time_point first_asked_at{}; // with this key
-    bool is_retry = false;             // a retry: an earlier call with this key has an unknown outcome
+    base::time_point first_asked_at{}; // the time of the first call with this key
+    bool is_retry = false;             // an earlier call with this key has an unknown outcome
     std::string provider_object_id;    // the provider's id; empty until the provider has responded
     money amount;
     std::string title; // the product title
@@ -79,9 +79,9 @@ struct payment_request
     std::optional<std::int64_t> telegram_id{}; // the buyer's, if the buyer has linked Telegram
     std::string return_url;                    // where the buyer comes back to
     base::time_point expires_at{};
-    // The order's seats are free again: fetch_payment() closes an open payment, if it can.
+    // The order has released its seats, so fetch_payment() should close the payment if it is still open.
     bool should_close = false;
-    // For the receipt; in a refund request: no final receipt has settled this payment.
+    // The receipt marks the money as a prepayment. In a refund request, this is false once the final receipt is issued.
     bool is_prepayment = false;
     bool saves_method = false;           // the buyer has agreed to automatic renewal
     std::string saved_method{};          // the token to charge without the buyer; empty: the buyer pays
@@ -109,7 +109,7 @@ struct payment_response
     std::string pay_url{};              // where the buyer pays, or
     std::string payment_instructions{}; // what the buyer reads instead: bank account details
     std::optional<money> amount{};      // the provider's figure; compared with ours before we credit anything
-    std::string reference{};            // compared, too
+    std::string reference{};            // also compared with ours
     std::optional<money> fee{};
     std::string detail{};     // the provider's reason for a failure; contains no secret
     std::string last_error{}; // set if the provider rejects the account's keys; shown to the seller
@@ -120,7 +120,7 @@ struct payment_response
     std::string saved_method{};       // of a succeeded payment: the token for charging the payer again
     std::string saved_method_label{}; // "Visa •••• 4242"
     bool is_renewal_rejected = false; // the provider does not let this account save payment methods
-    // Of an unknown outcome: a saved method was not charged, by no fault of the buyer.
+    // Set with `is_known` false: the provider refused to charge the saved method for a reason on the seller's side.
     bool is_charge_rejected = false;
 };
 
@@ -171,7 +171,7 @@ struct provider_payment
     payment_state state = payment_state::open;
     std::optional<money> amount{};
     base::time_point at{};
-    std::string unpaid_id{}; // the provider's id until the payment was paid, if that id was another
+    std::string unpaid_id{}; // the provider's earlier id, if it changes on payment (Stripe's session id)
 };
 struct provider_refund
 {
@@ -236,8 +236,8 @@ public:
     virtual async::task<refund_response> refund(
         const provider_account& account, const refund_request& request) = 0;
 
-    // Looks for an earlier charge of `p.saved_method` with this reference. If there is none, the response is known and
-    // has no transition.
+    // Looks for an earlier charge of the request's `saved_method` with this reference. If there is none, the response
+    // is known and has no transition.
     virtual async::task<payment_response> find_charge(const provider_account&, const payment_request&)
     {
         const payment_response none;
@@ -249,8 +249,8 @@ public:
     {
         co_return true;
     }
-    // Charges `p.saved_method`. The detail "permission_revoked" means that it can never be charged again, and
-    // "unknown_method" that this account does not know it.
+    // Charges the request's `saved_method`. The detail "permission_revoked" means that it can never be charged again,
+    // and "unknown_method" that this account does not know it.
     virtual async::task<payment_response> charge_saved_method(const provider_account&, const payment_request&)
     {
         payment_response unsupported;
@@ -263,15 +263,15 @@ public:
         co_return true; // the provider has no such call, so we only forget the token
     }
 
-    // The completed refunds and the disputes of one paid payment, started by anyone. Of `p`, only
-    // payment_id and provider_object_id are set. Throws base::dependency_down.
+    // The completed refunds and the disputes of one paid payment, started by anyone. In the request, only payment_id
+    // and provider_object_id are set. Throws base::dependency_down.
     virtual async::task<transaction_page> list_reversals(const provider_account&, const payment_request&)
     {
         transaction_page none; // a provider without refunds of its own
         co_return none;
     }
 
-    // Issues the receipt that settles `p.amount` of a prepayment, unless the payment has such a receipt.
+    // Issues the receipt that settles the request's `amount` of a prepayment, unless the payment has such a receipt.
     virtual async::task<receipt_response> issue_final_receipt(const provider_account&, const payment_request&)
     {
         receipt_response manual_receipt; // a provider that makes no receipts

@@ -29,10 +29,10 @@ struct provider_reply
 provider_reply parse_provider_reply(base::result<http::client_response> result, const std::string& provider);
 
 // The response for a call whose outcome is unknown.
-template <class Answer>
-Answer unknown_outcome_response(const provider_reply& reply)
+template <class Response>
+Response unknown_outcome_response(const provider_reply& reply)
 {
-    Answer out;
+    Response out;
     out.is_known = false;
     out.detail = reply.problem;
     out.next_poll_at = reply.retry_at;

@@ -22,7 +22,8 @@ constexpr auto stripe_version = "2025-08-27.basil";
 constexpr std::chrono::seconds stripe_timeout{30};
 constexpr std::chrono::hours stripe_idempotency_ttl{23}; // 24 h by Stripe's own clock
 constexpr std::chrono::minutes stripe_tolerance{5};      // the allowed clock skew and signature age
-// Nobody can pay a session whose URL we have never seen, so we need not wait for the key to expire.
+// If Stripe's list lacks a session this long after the first call, the payment counts as failed. That is safe even if
+// the session appears later, because nobody has its URL.
 constexpr std::chrono::minutes session_listing_delay{1};
 constexpr std::chrono::days max_dispute_duration{180};
 
@@ -208,7 +209,8 @@ async::task<payment_response> stripe::find_charge(
     co_return none;
 }
 
-// Only the buyer's side can decline a charge. Any other rejection is the seller's to fix, and is repeated for a while.
+// Only a problem with the buyer's card counts as a decline. Any other rejection is the seller's to fix, so the charge
+// is retried until max_rejection_time has passed.
 async::task<payment_response> stripe::charge_saved_method(
     const provider_account& account, const payment_request& request)
 {
@@ -308,7 +310,7 @@ async::task<refund_response> stripe::refund(const provider_account& account, con
     const auto reply = co_await post(account, "/refunds", std::move(body), request.provider_idempotency_key);
     if (reply.is_ok())
         co_return stripe_objects::parse_stripe_refund(reply.body);
-    // Rejected keys do not fail the refund: it goes through once the seller has corrected the keys.
+    // An authentication error does not fail the refund: it goes through once the seller has corrected the keys.
     const bool is_refused = is_final_rejection(reply) && !reply.is_auth_error();
     if (!is_refused && !(reply.status == 500 && request.is_retry))
         co_return unknown_outcome_response<refund_response>(reply);
@@ -317,7 +319,7 @@ async::task<refund_response> stripe::refund(const provider_account& account, con
         co_return found;
     if (!is_refused) // Stripe may still complete the call that it failed with 500
         co_return unknown_outcome_response<refund_response>(reply);
-    if (reply.problem == "charge_already_refunded") // in Stripe's dashboard: the buyer has this part too
+    if (reply.problem == "charge_already_refunded") // the seller refunded it all in Stripe's dashboard
         found.transition = refund_trigger::returned;
     co_return found;
 }
@@ -327,7 +329,7 @@ async::task<refund_response> stripe::find_in_stripe_list(
 {
     auto path = "/refunds?payment_intent=" + base::percent_encode(request.payment.provider_object_id);
     const auto reply = co_await get_all_pages(account, std::move(path));
-    // The key is another account's now.
+    // The seller has since saved the API key of another Stripe account.
     const bool is_unknown_to_provider = is_final_rejection(reply) && !reply.is_auth_error();
     if (!reply.is_ok() && !is_unknown_to_provider)
         co_return unknown_outcome_response<refund_response>(reply);
@@ -352,7 +354,8 @@ async::task<transaction_page> stripe::list_reversals(
     for (const auto* list_path : lists) {
         auto path = list_path + ("?payment_intent=" + base::percent_encode(request.provider_object_id));
         const auto reply = co_await get_all_pages(account, std::move(path));
-        if (is_final_rejection(reply) && !reply.is_auth_error()) // the key is another account's now
+        if (is_final_rejection(reply) &&
+            !reply.is_auth_error()) // the API key now belongs to another Stripe account
             continue;
         if (!reply.is_ok())
             throw base::dependency_down("could not fetch refunds and disputes from Stripe: " + reply.problem);

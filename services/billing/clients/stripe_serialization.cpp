@@ -98,8 +98,8 @@ std::string checkout_session_body(const payment_request& request)
         out.emplace_back(item + "[price_data][product_data][name]",
             fields::truncate_utf8(request.title, max_item_name_length));
     }
-    if (request
-            .saves_method) // cards include Apple Pay and Google Pay; bank debits would need mandates of their own
+    // Only cards, which include Apple Pay and Google Pay, can be saved. Bank debits would need mandates.
+    if (request.saves_method)
         out.insert(out.end(), {{"customer_creation", "always"}, {"payment_method_types[0]", "card"},
                                   {"payment_intent_data[setup_future_usage]", "off_session"}});
     // Stripe may reject a non-ASCII email address. Without an address its page asks the buyer.

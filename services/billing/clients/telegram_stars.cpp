@@ -25,7 +25,7 @@ payment_response succeeded_response(const star_charge& charge)
     out.provider_object_id = charge.charge_id;
     out.amount = money{charge.stars, currency::stars};
     out.reference = charge.reference;
-    out.saved_method = charge.charge_id; // it counts only if the invoice was for a subscription
+    out.saved_method = charge.charge_id; // stored only if the invoice was for a subscription
     return out;
 }
 

@@ -126,6 +126,7 @@ bool is_self_employed_account(const provider_account& account)
 // A prepayment includes its VAT, so its receipt names the calculated rate: 22/122 instead of 22 %.
 int vat_code_of_prepayment(int vat_code)
 {
+    // YooKassa's codes for 10, 20, 5, 7 and 22 %, each with the code of its calculated rate.
     for (const auto& [plain, calculated_code] : {std::pair{3, 5}, {4, 6}, {7, 9}, {8, 10}, {11, 12}})
         if (vat_code == plain)
             return calculated_code;
@@ -253,12 +254,14 @@ void validate_tax_settings(const provider_account& account)
     }
     if (fields::json_text(account.settings, "tax_system").empty())
         throw validation_error("tax_system", msg("Select your tax system. It appears on every receipt."));
+    // YooKassa numbers the tax systems from 1 to 6, and the VAT rates from 1 to 12.
     site::validate_number(fields::json_text(account.settings, "tax_system"), "tax_system", 1, 6);
     if (vat_code.empty())
         throw validation_error("vat_code", msg("Select a VAT rate. It appears on every receipt."));
     site::validate_number(vat_code, "vat_code", 1, 12);
 }
 
+// Whether YooKassa has seen this idempotency key with another request body.
 bool is_idempotency_key_reused(const provider_reply& reply)
 {
     return reply.status == 400 && fields::json_text(reply.body, "parameter") == "Idempotence-Key";
@@ -359,7 +362,8 @@ async::task<payment_response> yookassa::find_charge(
     return search_payments(account, request, request.chargeable_since);
 }
 
-// Only the buyer's side can decline a charge. Any other rejection is the seller's to fix, and is repeated for a while.
+// Only a problem with the buyer's card counts as a decline. Any other rejection is the seller's to fix, so the charge
+// is retried until max_rejection_time has passed.
 async::task<payment_response> yookassa::charge_saved_method(
     const provider_account& account, const payment_request& request)
 {
@@ -446,14 +450,14 @@ async::task<refund_response> yookassa::refund(const provider_account& account, c
         co_return parse_refund(account, reply.body);
     if (is_idempotency_key_reused(reply))
         co_return co_await find_in_yookassa_list(account, request);
-    // Rejected keys do not fail the refund: it goes through once the seller has corrected the keys.
+    // An authentication error does not fail the refund: it goes through once the seller has corrected the keys.
     if (!reply.is_rejected() || reply.is_auth_error())
         co_return unknown_outcome_response<refund_response>(reply);
     co_return co_await handle_refund_rejection(account, request, reply.problem);
 }
 
-// Handles a rejected refund. If the whole payment was refunded in YooKassa's dashboard, the buyer has this part too,
-// and the refund counts as returned.
+// Handles a rejected refund. If the whole payment was refunded in YooKassa's dashboard, the buyer already has this
+// amount, and the refund counts as returned.
 async::task<refund_response> yookassa::handle_refund_rejection(
     const provider_account& account, const refund_request& request, std::string reason)
 {

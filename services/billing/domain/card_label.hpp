@@ -6,7 +6,8 @@
 
 namespace coursegate::billing {
 
-// "Visa •••• 4242" for "visa" and "4242". Empty without four digits, so that no longer number is ever stored.
+// "Visa •••• 4242" for "visa" and "4242". Empty unless there are exactly four digits, so that a full card number is
+// never stored.
 inline std::string card_label(std::string brand, const std::string& last_digits)
 {
     if (last_digits.size() != 4)

@@ -1,4 +1,4 @@
-// Markdown from libs/site, and the FAQ parser for sellers' texts.
+// Parses a seller's FAQ text, and imports the Markdown helpers of libs/site into the billing namespace.
 #pragma once
 
 #include "coursegate/site/markdown.hpp"

@@ -28,16 +28,16 @@ constexpr provider_limits known_limits[] = {
 
 std::optional<amount_limits> payment_limits_of(provider_kind provider, currency currency)
 {
-    for (const auto& l : known_limits)
-        if (l.provider == provider && l.currency == currency)
-            return amount_limits{{l.min_amount, currency}, {l.max_amount, currency}};
+    for (const auto& limits : known_limits)
+        if (limits.provider == provider && limits.currency == currency)
+            return amount_limits{{limits.min_amount, currency}, {limits.max_amount, currency}};
     return std::nullopt;
 }
 
 bool is_within_limits(provider_kind provider, const money& amount)
 {
-    const auto l = payment_limits_of(provider, amount.currency);
-    return !l || (amount.parts >= l->min_amount.parts && amount.parts <= l->max_amount.parts);
+    const auto limits = payment_limits_of(provider, amount.currency);
+    return !limits || (amount.parts >= limits->min_amount.parts && amount.parts <= limits->max_amount.parts);
 }
 
 money max_custom_amount(currency currency)

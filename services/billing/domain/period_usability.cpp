@@ -35,7 +35,8 @@ period_usability evaluate_period(const std::vector<period_part>& parts)
         return {.usable_from = std::ranges::min(starts)};
     if (holds.empty())
         return {.hold = hold_reason::unavailable};
-    return {std::ranges::all_of(parts, &period_part::is_replaced), std::ranges::min(holds)};
+    return {.is_replaced = std::ranges::all_of(parts, &period_part::is_replaced),
+        .hold = std::ranges::min(holds)};
 }
 
 } // namespace coursegate::billing

@@ -1,9 +1,10 @@
 // Whether the next period of a subscription gives its buyer anything. It does if any of its parts does.
 //
-// The next period is judged from the reminder on, and again before the provider's call. If no part is usable, the
-// subscription is on hold, and is judged each hour. Afterwards the buyer gets a day's notice, and the period counts
-// from the charge. Stars and payments by hand for an unusable period are refunded. Lessons are usable if they have a
-// video that is not known to be broken and that the buyer does not have for free, or if a channel comes with them.
+// The next period is checked when the reminder is due, and again before the provider is called. If no part is usable,
+// the subscription is put on hold and rechecked each hour. When the hold ends, the buyer gets a day's notice, and the
+// period counts from the charge. If Telegram charges Stars for an unusable period, or the buyer pays it manually, the
+// money is refunded. Lessons are usable if they have a video that is not known to be broken and that the buyer does not
+// have for free, or if a channel comes with them.
 //
 // A course that is closed for the buyer counts as a manual lock of every product with its lessons, bundles included.
 // Unpaid orders expire, and money that still arrives is refunded.
@@ -17,7 +18,7 @@
 
 namespace coursegate::billing {
 
-// Why a charge is postponed. Of the reasons of a bundle's parts, the first in this order is named.
+// Why a charge is postponed. If a bundle's parts have different reasons, the first in this list is shown.
 // Column: billing.subscriptions.hold_reason.
 enum class hold_reason
 {
@@ -25,8 +26,8 @@ enum class hold_reason
     blocked,       // staff have banned the buyer, locked all the videos, or closed a course
     unavailable,   // the course is paused, or the goods are gone or cannot be delivered
     course_ending, // access to the course ends within the period
-    archived,      // the only reason that ends the subscription: the seller has confirmed that
-    payment_setup, // the seller's keys are for another mode
+    archived,      // the course is archived; the only reason that ends the subscription
+    payment_setup, // the seller has test keys for a live subscription, or the reverse
 };
 BOOST_DESCRIBE_ENUM(hold_reason, covered, blocked, unavailable, course_ending, archived, payment_setup)
 

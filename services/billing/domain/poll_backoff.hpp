@@ -10,8 +10,8 @@ namespace coursegate::billing {
 // otherwise up to an hour.
 constexpr std::chrono::seconds next_poll_delay(int poll_count, bool is_buyer_waiting)
 {
-    const std::chrono::seconds max_delay{
-        is_buyer_waiting ? 55 : 3600}; // 55: leaves the worker a few seconds of the minute
+    // 55 seconds, so that the poll has finished within a minute even if the worker picks it up a little late.
+    const std::chrono::seconds max_delay{is_buyer_waiting ? 55 : 3600};
     return std::min(max_delay, std::chrono::seconds(2 << std::clamp(poll_count - 1, 0, 11)));
 }
 

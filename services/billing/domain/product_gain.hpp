@@ -1,7 +1,7 @@
 // What buying a product would add to the access that a person has.
 //
-// Nothing promotes a product in billing.v_redundant_products. It can still be bought, because the course may get more
-// lessons.
+// A product that adds nothing is listed in billing.v_redundant_products, and is not advertised to that person. It can
+// still be bought, because the course may get more lessons.
 #pragma once
 
 namespace coursegate::billing {
@@ -14,7 +14,7 @@ struct product_gain
     bool adds_nothing = false;
     int locked_lessons = 0; // by staff, for this person; a purchase does not unlock them
 
-    // Such a buyer must read the page before paying. A few free lessons are no reason to interrupt checkout.
+    // Whether checkout must stop to warn the buyer. Already having up to half of the videos needs no warning.
     bool needs_warning() const { return adds_nothing || locked_lessons > 0 || new_videos * 2 < videos; }
 };
 

@@ -12,13 +12,13 @@ std::string normalize_promo_code(std::string_view raw_code)
 
 price_result apply_promo_code(const money& price, const promo_terms& terms, int quantity)
 {
-    if (!terms.is_for_it || (terms.amount_off && terms.amount_off->currency != price.currency))
+    if (!terms.applies_to_product || (terms.amount_off && terms.amount_off->currency != price.currency))
         return {order_error::code_not_applicable, price};
-    if (!terms.counts)
+    if (!terms.is_active)
         return {order_error::code_inactive, price};
-    if (terms.left_for_buyer <= 0)
+    if (terms.uses_left_for_buyer <= 0)
         return {order_error::code_used, price};
-    if (terms.left_over && *terms.left_over <= 0)
+    if (terms.uses_left && *terms.uses_left <= 0)
         return {order_error::code_sold_out, price};
     const money discountable{price.parts / (discounts_one_item_only(terms) ? quantity : 1), price.currency};
     const auto undiscounted_parts = price.parts - discountable.parts;

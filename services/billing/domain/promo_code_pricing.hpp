@@ -40,12 +40,12 @@ enum class order_error
 // A promo code, as it applies to one buyer.
 struct promo_terms
 {
-    int percent = 0;                         // the discount is either a percentage,
-    std::optional<money> amount_off{};       // or a fixed amount, valid for its currency only
-    bool is_for_it = true;                   // the code applies to this product
-    bool counts = true;                      // the code is enabled and has not expired
-    std::optional<std::int64_t> left_over{}; // uses left; nothing: unlimited
-    std::int64_t left_for_buyer = 1;
+    int percent = 0;                   // the discount is either a percentage,
+    std::optional<money> amount_off{}; // or a fixed amount, valid for its currency only
+    bool applies_to_product = true;
+    bool is_active = true;                   // the code is enabled and has not expired
+    std::optional<std::int64_t> uses_left{}; // nothing: unlimited
+    std::int64_t uses_left_for_buyer = 1;
 };
 
 struct price_result

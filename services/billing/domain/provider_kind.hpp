@@ -10,7 +10,8 @@ namespace coursegate::billing {
 // `stars` are Telegram's, and `transfer` is a bank transfer that the seller confirms.
 BOOST_DEFINE_ENUM_CLASS(provider_kind, yookassa, stripe, crypto_pay, stars, transfer, unknown)
 
-// After a rollback, a provider of the later release must not stop the payments of the others.
+// After a rollback to an older release, the database may name a provider that this code does not know. It reads as
+// `unknown`, so that the other providers' payments go on.
 constexpr provider_kind fallback_of(provider_kind)
 {
     return provider_kind::unknown;

@@ -8,7 +8,7 @@
 
 namespace coursegate::billing {
 
-// In one order; the table `orders` and quantity_limit() repeat it.
+// The most items in one order. The table `orders` and the SQL function quantity_limit() have the same number.
 inline constexpr int max_order_quantity = 10;
 
 // Prorates `total` for `quantity` out of `total_quantity` items, rounded down. The full quantity gets the whole amount, so

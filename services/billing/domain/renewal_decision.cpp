@@ -29,7 +29,7 @@ renewal_step wait_until(base::time_point time)
 
 renewal_step cancel_for(cancel_reason reason)
 {
-    return {renewal_action::cancel, {}, reason};
+    return {.action = renewal_action::cancel, .reason = reason};
 }
 
 renewal_step decide_past_due(const renewal_state& state)
@@ -103,7 +103,7 @@ renewal_step decide_payment(const renewal_state& state)
         return cancel_for(cancel_reason::method_revoked);
     if (state.charge == charge_status::pending)
         return wait_until(state.now + recheck_interval);
-    // A pause that is over before the reminder concerns no buyer. A ban does at once.
+    // Before the reminder is due, only a ban starts a hold, because any other reason may be gone by then.
     const auto remind_at = state.renews_at - reminder_notice(state);
     const bool is_early = state.now < remind_at && !state.is_renewal_reminder_sent && !state.is_past_due;
     const auto reason = reason_to_postpone(state);
@@ -158,8 +158,8 @@ std::optional<hold_reason> reason_to_postpone(const renewal_state& state)
         return state.period.hold;
     if (state.has_keys_of_other_mode)
         return hold_reason::payment_setup;
-    // We cannot move Telegram's charge. After a short cover it pays for the time that follows, or a pass for a day
-    // would earn a free month.
+    // We cannot postpone Telegram's charge. If the buyer's other access is short, we keep the charge for the time after
+    // it. Refunding it would turn a one-day pass into a free month.
     const auto covered_until = std::max(state.next_period_at, state.period.usable_from);
     const auto coverage_limit =
         is_provider_charge_awaited(state)
@@ -176,7 +176,8 @@ bool is_charge_still_due(const renewal_state& state)
 
 bool is_payment_unwanted(const renewal_state& state)
 {
-    // Telegram's charge may pay for the time after a cover. A payment by hand has the dates of its order.
+    // If the buyer has other access for now, Telegram's charge is kept for the time after it. A manual payment is
+    // refunded, because its order's dates are fixed.
     return state.period.hold ||
            (!state.is_charged_by_provider && reason_to_postpone(state) == hold_reason::covered);
 }
@@ -196,7 +197,7 @@ renewal_step decide_renewal(const renewal_state& state)
     if (const auto start = start_after_outage(state);
         step.action != renewal_action::cancel && start > state.next_period_at)
         return {renewal_action::compensate_outage, start};
-    // The end of a course may be most of a year away, and that is too long to give for free.
+    // Access is not extended during a `course_ending` hold, which may last most of a year.
     if (step.action != renewal_action::wait || state.hold == hold_reason::course_ending)
         return step;
     // Access is extended ahead of need, so that it does not depend on billing running at the last moment.

@@ -1,10 +1,10 @@
 // The rules of automatic renewal: which purchases can renew, and what a subscription needs next.
 //
-// An outage is not the buyer's fault, so it uses no grace: grace is three steps of a day, not a deadline. An
-// unreachable provider and a seller's invalid key count as outages. Any other rejection on the seller's side is
-// repeated for a day, and then counts as a decline. A period that is all but over by then is skipped, and the next
-// begins at the charge. If billing was down for longer than the grace, the next period counts from three days before
-// its return.
+// After a failed charge the buyer has three days of grace. They are counted down one by one, so an outage, which is not
+// the buyer's fault, uses none of them. An unreachable provider and a seller's invalid key count as outages. Any other
+// rejection on the seller's side is repeated for a day, and then counts as a decline. A period that is all but over by
+// then is skipped, and the next begins at the charge. If billing was down for longer than the grace, the next period
+// counts from three days before its return.
 #pragma once
 
 #include "domain/money.hpp"
@@ -28,7 +28,7 @@ inline constexpr std::chrono::hours charge_lead_time{1};
 inline constexpr std::chrono::hours min_notice{24};
 // A charge that the provider rejects for the seller's settings is repeated this long. Then the buyer is asked to pay.
 inline constexpr std::chrono::hours max_rejection_time{24};
-inline constexpr std::chrono::days star_period{30}; // the only one that the Bot API accepts
+inline constexpr std::chrono::days star_period{30}; // the only subscription period that the Bot API accepts
 
 bool provider_can_renew(provider_kind provider);
 
@@ -76,15 +76,15 @@ struct renewal_state
     bool is_charged_by_provider = false; // Stars
     bool is_renewal_reminder_sent = false;
     charge_status charge = charge_status::none;
-    bool is_buyer_paying = false; // the next period, to change the payment method
+    bool is_buyer_paying = false; // the buyer is paying the next period early, to change the payment method
     bool is_past_due = false;
     int grace_days_left = 0;     // while it is past due
-    base::time_point retry_at{}; // likewise
+    base::time_point retry_at{}; // while it is past due
     period_usability period{};
-    std::optional<hold_reason> hold{};   // the one that the buyer was told of
+    std::optional<hold_reason> hold{};   // the current hold, of which the buyer was notified
     bool has_keys_of_other_mode = false; // test keys for a live subscription, or the reverse
     bool is_order_cancelled = false; // billing has refunded the next period's payment, and closed its order
-    std::optional<cancel_reason> lost_cancellation{}; // one that we missed, or that a restore has undone
+    std::optional<cancel_reason> lost_cancellation{}; // a cancellation that is still to be carried out
 };
 
 enum class renewal_action
@@ -116,7 +116,7 @@ std::optional<hold_reason> reason_to_postpone(const renewal_state& state);
 // Whether a charge that was planned earlier may still go to the provider.
 bool is_charge_still_due(const renewal_state& state);
 
-// Whether money for the next period goes back, if it is not from our own charge.
+// Whether a payment for the next period that billing did not start itself must be refunded.
 bool is_payment_unwanted(const renewal_state& state);
 
 // From when the next period counts. If access has lapsed because billing was down, the buyer pays only for the grace.

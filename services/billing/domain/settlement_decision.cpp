@@ -11,7 +11,7 @@ using texts::msg;
 settlement decide_settlement(const settlement_input& input)
 {
     const auto refund_all = [&](auto_refund_reason reason) {
-        return settlement{false, input.available, reason};
+        return settlement{.refund_amount = input.available, .refund_reason = reason};
     };
     if (!next_state(input.state, order_trigger::fully_paid))
         return refund_all(input.state == order_state::cancelled ? auto_refund_reason::cancelled
@@ -36,7 +36,9 @@ settlement decide_settlement(const settlement_input& input)
         return refund_all(auto_refund_reason::sold_out);
     if (!input.holds_code_use)
         return refund_all(auto_refund_reason::code_exhausted);
-    return {true, input.available - input.total, auto_refund_reason::overpaid};
+    return {.pays_order = true,
+        .refund_amount = input.available - input.total,
+        .refund_reason = auto_refund_reason::overpaid};
 }
 
 std::string_view refund_reason_label(auto_refund_reason reason)

@@ -68,14 +68,14 @@ async::task<void> update_unsettled_metrics(db::pool& db)
 
 } // namespace
 
-void start_timers(runtime::slice_daemon& daemon, int years)
+void start_timers(runtime::slice_daemon& daemon, int retention_years)
 {
     auto& db = daemon.database();
     runtime::register_account_hooks(
         daemon, {.merge = reassign_orders, .erase = anonymize_buyer, .purge = purge_retained_orders});
     daemon.subscriptions().on<events::course_structure_synced>(
         "billing.courses", "billing.on_course_structure_synced", on_course_structure_synced{db});
-    // A seat whose hold has ended is offered to the waitlist within 5 s, by these two together.
+    // Together, the next two jobs offer the seat of an expired order to the waitlist within 5 s.
     daemon.run_when(waitlist_has_entries, "waiting", [&db] { return process_all_waitlists(db); });
     daemon.run_when(order_has_expired, "expire", [&db] {
         return run_in_batches(
@@ -114,9 +114,9 @@ void start_timers(runtime::slice_daemon& daemon, int years)
         return run_in_batches(
             db, [](db::transaction& tx) { return purge_order_networks(tx, rows_per_transaction); });
     });
-    daemon.run_periodically(1h, "purge", [&db, years] {
-        return run_in_batches(db, [years](db::transaction& tx) {
-            return purge_deleted_buyer_orders(tx, years, rows_per_transaction);
+    daemon.run_periodically(1h, "purge", [&db, retention_years] {
+        return run_in_batches(db, [retention_years](db::transaction& tx) {
+            return purge_deleted_buyer_orders(tx, retention_years, rows_per_transaction);
         });
     });
 }

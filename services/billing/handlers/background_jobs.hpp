@@ -6,7 +6,7 @@
 namespace coursegate::billing {
 
 // Subscribes to events and adds the daemon's timers. Work that a crash interrupts is done at the next tick of
-// any instance. `years`: how long orders outlive their buyer's account.
-void start_timers(runtime::slice_daemon& daemon, int years);
+// any instance. `retention_years`: how long orders outlive their buyer's account.
+void start_timers(runtime::slice_daemon& daemon, int retention_years);
 
 } // namespace coursegate::billing

@@ -30,8 +30,8 @@ struct on_course_structure_synced
     }
 };
 
-// One transaction for each order: a cancelled show's hundreds of orders hold no lock for long, and after a crash the
-// next call goes on with the rest.
+// One transaction for each order: refunding the hundreds of orders of a cancelled show holds no lock for long, and
+// after a crash the next call goes on with the rest.
 inline async::task<void> refund_due_returns(db::pool& db)
 {
     const auto due = co_await db.transact(orders_with_due_returns);

@@ -21,7 +21,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::size_t max_concurrent_calls = 32; // concurrent calls of this process
+constexpr std::size_t max_concurrent_calls = 32; // to providers, per process
 constexpr auto busy_poll = 100ms;                // while max_concurrent_calls are running
 constexpr auto checkout_wait_timeout = 6s;
 
@@ -57,7 +57,7 @@ payment_worker::~payment_worker() = default;
 async::task<void> payment_worker::stop()
 {
     co_await loops_.stop();
-    co_await calls_.close(false);
+    co_await calls_.close(/*cancel=*/false);
 }
 
 void payment_worker::wake() const
@@ -93,8 +93,8 @@ async::task<std::chrono::microseconds> payment_worker::process_due_payments()
         auto due = co_await db_.transact(
             [&](db::transaction& tx) { return claim_due_payments(tx, keys_, capacity); });
         for (auto& due_item : due) {
-            const auto p = with_return_url(std::move(due_item));
-            calls_.spawn("billing.payment", [this, p] { return poll_payment(p); });
+            const auto job = with_return_url(std::move(due_item));
+            calls_.spawn("billing.payment", [this, job] { return poll_payment(job); });
         }
         if (due.empty())
             co_return db::fallback_interval;
@@ -106,8 +106,8 @@ async::task<std::chrono::microseconds> payment_worker::process_due_payments()
 // minute, and retries with the same key or reads the payment's state.
 async::task<void> payment_worker::poll_payment(payment_ptr due)
 {
-    auto* by = provider_of(due->account.provider);
-    if (!by) {
+    auto* client = provider_of(due->account.provider);
+    if (!client) {
         log::error(
             "payment uses an unknown provider", {{"provider", base::name_of(due->account.provider)},
                                                     {"payment", base::to_string(due->request.payment_id)}});
@@ -115,11 +115,11 @@ async::task<void> payment_worker::poll_payment(payment_ptr due)
     }
     payment_response response;
     if (!due->request.provider_object_id.empty())
-        response = co_await by->fetch_payment(due->account, due->request);
+        response = co_await client->fetch_payment(due->account, due->request);
     else if (!due->request.saved_method.empty())
-        response = co_await charge_once(*by, due);
+        response = co_await charge_once(*client, due);
     else
-        response = co_await by->create_payment(due->account, due->request);
+        response = co_await client->create_payment(due->account, due->request);
     if (!response.is_known)
         log::warning("payment status is unknown, will retry",
             {{"provider", base::name_of(due->account.provider)},
@@ -143,9 +143,10 @@ async::task<bool> payment_worker::poll_payment_now(const base::uuid& payment_id)
         co_await async::sleep_for(400ms);
         co_return false;
     }
-    const auto p = with_return_url(std::move(*claimed));
+    const auto job = with_return_url(std::move(*claimed));
     const auto finished = std::make_shared<async::signal>(executor_);
-    if (calls_.spawn("billing.payment", [this, p, finished] { return poll_payment_and_signal(p, finished); }))
+    if (calls_.spawn(
+            "billing.payment", [this, job, finished] { return poll_payment_and_signal(job, finished); }))
         co_await finished->wait_for(checkout_wait_timeout);
     co_return true;
 }
@@ -173,9 +174,9 @@ async::task<std::chrono::microseconds> payment_worker::process_due_subscriptions
 
 // An idempotency key lasts a day and a restored backup forgets our calls, so each attempt begins with a search at the
 // provider. A cancellation that commits between the last check and the charge cannot stop it; that charge is refunded.
-async::task<payment_response> payment_worker::charge_once(provider& by, payment_ptr due)
+async::task<payment_response> payment_worker::charge_once(provider& client, payment_ptr due)
 {
-    auto out = co_await by.find_charge(due->account, due->request);
+    auto out = co_await client.find_charge(due->account, due->request);
     if (!out.is_known || out.transition)
         co_return out;
     const bool is_still_due =
@@ -185,7 +186,7 @@ async::task<payment_response> payment_worker::charge_once(provider& by, payment_
         out.detail = "order_closed";
         co_return out;
     }
-    out = co_await by.charge_saved_method(due->account, due->request);
+    out = co_await client.charge_saved_method(due->account, due->request);
     if (out.is_charge_rejected && base::now() > due->request.first_asked_at + max_rejection_time) {
         out.is_known = true;
         out.transition = payment_trigger::refused;
@@ -196,10 +197,10 @@ async::task<payment_response> payment_worker::charge_once(provider& by, payment_
 // After a crash at any point the token is due again, and revoking it twice is harmless.
 async::task<void> payment_worker::release_method(std::shared_ptr<const due_release> due)
 {
-    auto* by = provider_of(due->account.provider);
-    if (!by)
+    auto* client = provider_of(due->account.provider);
+    if (!client)
         co_return;
-    const bool is_released = co_await by->release_saved_method(due->account, due->token);
+    const bool is_released = co_await client->release_saved_method(due->account, due->token);
     auto body = [&](db::transaction& tx) { delete_saved_method(tx, due->payment_id); };
     if (is_released)
         co_await db_.transact(body);
@@ -226,14 +227,14 @@ async::task<std::chrono::microseconds> payment_worker::process_due_refunds()
 // A crash at any point is handled as for payments, see poll_payment().
 async::task<void> payment_worker::send_refund(refund_ptr due)
 {
-    auto* by = provider_of(due->account.provider);
-    if (!by) {
+    auto* client = provider_of(due->account.provider);
+    if (!client) {
         log::error(
             "refund uses an unknown provider", {{"provider", base::name_of(due->account.provider)},
                                                    {"refund", base::to_string(due->request.refund_id)}});
         co_return;
     }
-    const auto response = co_await by->refund(due->account, due->request);
+    const auto response = co_await client->refund(due->account, due->request);
     if (!response.is_known)
         log::warning("refund status is unknown, will retry",
             {{"provider", base::name_of(due->account.provider)},
@@ -268,8 +269,8 @@ async::task<void> payment_worker::fetch_reversals(std::shared_ptr<const due_reve
 {
     std::optional<transaction_page> listed;
     try {
-        if (auto* by = provider_of(due->account.provider))
-            listed = co_await by->list_reversals(due->account, due->payment);
+        if (auto* client = provider_of(due->account.provider))
+            listed = co_await client->list_reversals(due->account, due->payment);
     }
     catch (const base::dependency_down& error) {
         log::warning("could not fetch refunds and disputes from the provider, will retry",
@@ -308,16 +309,16 @@ async::task<std::chrono::microseconds> payment_worker::process_due_receipts()
 async::task<void> payment_worker::send_final_receipt(std::shared_ptr<const due_receipt> due)
 {
     receipt_response response;
-    if (auto* by = provider_of(due->account.provider))
-        response = co_await by->issue_final_receipt(due->account, due->payment);
+    if (auto* client = provider_of(due->account.provider))
+        response = co_await client->issue_final_receipt(due->account, due->payment);
     co_await db_.transact([&](db::transaction& tx) { record_provider_response(tx, *due, response); });
 }
 
 async::task<void> payment_worker::poll_receipt_status(std::shared_ptr<const receipt_check> due)
 {
     auto status = receipt_status::pending;
-    if (auto* by = provider_of(due->account.provider))
-        status = co_await by->fetch_receipt_status(
+    if (auto* client = provider_of(due->account.provider))
+        status = co_await client->fetch_receipt_status(
             due->account, due->receipt.provider_object_id, due->receipt.is_for_refund());
     co_await db_.transact(
         [&](db::transaction& tx) { save_receipt_status(tx, due->receipt.receipt_id, status); });
@@ -354,18 +355,19 @@ async::task<void> payment_worker::verify_and_save_account(site::actor by, accoun
     co_await db_.transact([&](db::transaction& tx) { save_provider_account(tx, keys_, by, verified); });
 }
 
-// Cards are saved in one account at the provider. The oldest and the newest differ if the seller has moved before. The
-// calls only read.
+// Rejects new keys that cannot charge the subscribers' saved cards, unless the seller has confirmed that. Tests the
+// oldest and the newest card, which are in different accounts if the seller has changed accounts before.
 async::task<void> payment_worker::check_subscriber_cards(
-    provider& by, const provider_account& account, std::int64_t confirmed)
+    provider& client, const provider_account& account, std::int64_t confirmed_count)
 {
     const auto cards = co_await db_.read_once(
         [&](db::transaction& tx) { return list_subscriber_cards(tx, account.account_id); });
-    if (std::ssize(cards) <= confirmed)
+    if (std::ssize(cards) <= confirmed_count)
         co_return;
     const std::array samples{cards.front(), cards.back()};
     for (const auto& card : samples) {
-        const bool is_known = co_await by.knows_saved_method(account, card.token, card.provider_object_id);
+        const bool is_known =
+            co_await client.knows_saved_method(account, card.token, card.provider_object_id);
         if (!is_known || account.mode.is_test)
             throw validation_error("subscriptions_affected",
                 texts::msg(
@@ -375,14 +377,14 @@ async::task<void> payment_worker::check_subscriber_cards(
 
 // A seller may connect a cash register at any time. After a failure or a crash the stored mode stays until the next
 // reconciliation.
-async::task<void> payment_worker::refresh_account_mode(provider& by, const provider_account& account)
+async::task<void> payment_worker::refresh_account_mode(provider& client, const provider_account& account)
 {
     const auto report = [&](const std::exception& error) {
         log::info("could not read the mode of a payment account",
             {{"provider", base::name_of(account.provider)}, {"detail", error.what()}});
     };
     try {
-        const auto mode = co_await by.verify_account(account);
+        const auto mode = co_await client.verify_account(account);
         co_await db_.transact([&](db::transaction& tx) { save_account_mode(tx, account, mode); });
     }
     catch (const site::request_error& e) {
@@ -401,18 +403,18 @@ async::task<std::chrono::microseconds> payment_worker::reconcile_payments()
         co_await db_.transact([&](db::transaction& tx) { return claim_due_reconciliation(tx, keys_); });
     if (!due)
         co_return 30s;
-    auto* by = provider_of(due->account.provider);
-    if (!by)
+    auto* client = provider_of(due->account.provider);
+    if (!client)
         co_return 0s;
-    co_await refresh_account_mode(*by, due->account);
-    std::optional<std::vector<std::string>> paid(std::in_place);
+    co_await refresh_account_mode(*client, due->account);
+    std::optional<std::vector<std::string>> paid_ids(std::in_place);
     transaction_page page;
     try {
         do {
             const auto from = page.next;
-            page = co_await by->list_transactions(due->account, due->since, from);
+            page = co_await client->list_transactions(due->account, due->since, from);
             for (const auto& p : page.payments)
-                paid->push_back(p.provider_object_id);
+                paid_ids->push_back(p.provider_object_id);
             co_await db_.transact([&](db::transaction& tx) { reconcile_transaction_page(tx, *due, page); });
         } while (!page.next.empty());
     }
@@ -422,8 +424,8 @@ async::task<std::chrono::microseconds> payment_worker::reconcile_payments()
         co_return 0s;
     }
     if (!page.is_supported)
-        paid.reset();
-    co_await db_.transact([&](db::transaction& tx) { finish_reconciliation(tx, *due, paid); });
+        paid_ids.reset();
+    co_await db_.transact([&](db::transaction& tx) { finish_reconciliation(tx, *due, paid_ids); });
     co_return 0s;
 }
 

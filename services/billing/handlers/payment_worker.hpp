@@ -72,14 +72,14 @@ private:
     async::task<void> poll_payment(payment_ptr due);
     async::task<void> poll_payment_and_signal(payment_ptr due, std::shared_ptr<async::signal> finished);
     async::task<void> check_subscriber_cards(
-        provider& by, const provider_account& account, std::int64_t confirmed);
-    async::task<payment_response> charge_once(provider& by, payment_ptr due);
+        provider& client, const provider_account& account, std::int64_t confirmed_count);
+    async::task<payment_response> charge_once(provider& client, payment_ptr due);
     async::task<void> release_method(std::shared_ptr<const due_release> due);
     async::task<void> send_refund(refund_ptr due);
     async::task<void> fetch_reversals(std::shared_ptr<const due_reversals> due);
     async::task<void> send_final_receipt(std::shared_ptr<const due_receipt> due);
     async::task<void> poll_receipt_status(std::shared_ptr<const receipt_check> due);
-    async::task<void> refresh_account_mode(provider& by, const provider_account& account);
+    async::task<void> refresh_account_mode(provider& client, const provider_account& account);
     provider* provider_of(provider_kind kind) const;
 
     async::executor executor_;

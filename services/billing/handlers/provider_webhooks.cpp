@@ -19,11 +19,11 @@ async::task<http::response> handle_provider_webhook(const context& ctx, http::re
     const auto token = request.path_parameters.at("secret_token");
     const auto account = co_await ctx.db.transact(
         [&](db::transaction& tx) { return find_account_by_webhook(tx, ctx.keys, name, token); });
-    const auto* by = account ? ctx.payments.find_provider(account->provider) : nullptr;
-    if (!by)
+    const auto* client = account ? ctx.payments.find_provider(account->provider) : nullptr;
+    if (!client)
         throw site::not_found("Payment webhook endpoint not found.");
     const webhook_request received{request.headers, request.body, request.remote_address};
-    const auto hint = by->parse_webhook(*account, received);
+    const auto hint = client->parse_webhook(*account, received);
     if (!hint) {
         request.log.warning("payment webhook failed verification", {{"provider", name}});
         throw site::request_error(

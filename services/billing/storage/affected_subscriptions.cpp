@@ -22,7 +22,7 @@ constexpr db::statement select_subscribed_products{"billing.select_subscribed_pr
     from billing.subscriptions s join billing.orders o on o.order_id = s.subscription_id join billing.products p using (product_id)
     where o.seller_id = $1 and s.state <> 'cancelled' and s.pending_cancel_reason is null group by 1, 2 order by 2, 1)"};
 
-constexpr db::statement update_ending{"billing.update_ending", R"(
+constexpr db::statement request_seller_cancellations{"billing.request_seller_cancellations", R"(
     update billing.subscriptions s set pending_cancel_reason = 'seller', due_at = now() from billing.orders o
     where o.order_id = s.subscription_id and o.product_id = $1 and s.state <> 'cancelled' and s.pending_cancel_reason is null)"};
 
@@ -42,7 +42,7 @@ std::vector<subscribed_product> list_subscribed_products(db::transaction& tx, co
 void end_product_subscriptions(
     db::transaction& tx, const site::actor& by, const product& product, std::int64_t confirmed)
 {
-    const std::int64_t ending = tx.exec(update_ending, product.product_id).affected_rows();
+    const std::int64_t ending = tx.exec(request_seller_cancellations, product.product_id).affected_rows();
     if (ending > confirmed)
         throw validation_error("subscriptions_ending",
             texts::msg("Nothing was cancelled. Check the number of subscriptions, and confirm it."));

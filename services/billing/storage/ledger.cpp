@@ -21,7 +21,7 @@ constexpr db::statement select_new_entries{"billing.select_new_entries", R"(
     select max(entry_id) as last, array_agg(distinct order_id)::text[] as orders
     from (select entry_id, order_id from billing.ledger where entry_id > $1 order by entry_id limit $2) e having count(*) > 0)"};
 
-constexpr db::statement select_older{"billing.select_older", R"(
+constexpr db::statement select_older_orders{"billing.select_older_orders", R"(
     select max(ordinal) as last, array_agg(order_id)::text[] as orders
     from (select ordinal, order_id from billing.orders where ordinal > $1 order by ordinal limit $2) o having count(*) > 0)"};
 
@@ -30,18 +30,18 @@ constexpr db::statement update_check_cursor{"billing.update_check_cursor",
 
 // For each order, the ledger's sums next to the payments and refunds that they must equal.
 constexpr db::statement compare_orders{"billing.compare_orders", R"(
-    select o.order_id, o.number, o.currency, o.state = 'open' as waits, o.total,
+    select o.order_id, o.number, o.currency, o.state = 'open' as is_open, o.total,
       case when o.state in ('paid', 'refunded') then o.total else 0 end as due, l.*, p.*, r.*
     from billing.orders o
-    cross join lateral (select coalesce(-sum(amount) filter (where account = 'buyer'), 0)::bigint as buyers,
+    cross join lateral (select coalesce(-sum(amount) filter (where account = 'buyer'), 0)::bigint as buyer_balance,
         coalesce(sum(amount) filter (where account = 'buyer' and transaction_key like 'order/%'), 0)::bigint as earned,
         coalesce(sum(amount) filter (where account = 'provider' and transaction_key like '%/received'), 0)::bigint as received,
         coalesce(-sum(amount) filter (where account = 'provider' and transaction_key like '%/returned'), 0)::bigint as returned,
-        coalesce(sum(amount), 0)::bigint as sum, count(distinct currency) filter (where currency <> o.currency) as others
+        coalesce(sum(amount), 0)::bigint as sum, count(distinct currency) filter (where currency <> o.currency) as other_currencies
       from billing.ledger where order_id = o.order_id) l
     cross join lateral (select coalesce(sum(amount), 0)::bigint as paid from billing.payments
       where order_id = o.order_id and state = 'succeeded') p
-    cross join lateral (select coalesce(sum(r.amount) filter (where r.state = 'returned'), 0)::bigint as sent_back,
+    cross join lateral (select coalesce(sum(r.amount) filter (where r.state = 'returned'), 0)::bigint as refunds_sent,
         coalesce(sum(r.amount) filter (where r.state <> 'returned'), 0)::bigint as in_progress
       from billing.refunds r join billing.payments using (payment_id) where order_id = o.order_id) r
     where o.order_id = any ($1) or o.order_id in (select order_id from billing.ledger_errors))"};
@@ -52,7 +52,7 @@ constexpr db::statement write_imbalances{"billing.write_imbalances", R"(
     on conflict (order_id) do update set description = excluded.description where f.description <> excluded.description)"};
 
 constexpr db::statement count_imbalances{
-    "billing.count_imbalances", "select count(*) as faults from billing.ledger_errors"};
+    "billing.count_imbalances", "select count(*) as imbalances from billing.ledger_errors"};
 
 constexpr int new_entries_per_check = 20'000;
 constexpr int older_orders_per_check = 500;
@@ -70,21 +70,24 @@ std::string describe_imbalance(const pqxx::row& row)
                format_amount(recorded) + " recorded";
     };
     const auto number = "order " + std::to_string(column_value("number")) + ", ";
-    if (column_value("others") > 0)
+    if (column_value("other_currencies") > 0)
         return number + "ledger entries in another currency";
     if (column_value("sum") != 0)
         return number + "ledger total: " + format_amount(column_value("sum")) + " out of balance";
     if (column_value("received") != column_value("paid"))
         return number + describe_difference("payments", column_value("received"), column_value("paid"));
-    if (column_value("returned") != column_value("sent_back"))
-        return number + describe_difference("refunds", column_value("returned"), column_value("sent_back"));
+    if (column_value("returned") != column_value("refunds_sent"))
+        return number +
+               describe_difference("refunds", column_value("returned"), column_value("refunds_sent"));
     if (column_value("earned") != column_value("due"))
         return number + describe_difference("earned", column_value("earned"), column_value("due"));
-    const auto waiting = column_value("buyers") - column_value("in_progress");
+    // The buyer's money that is not being refunded. An open order may hold less than its total, and any other order
+    // none.
+    const auto waiting = column_value("buyer_balance") - column_value("in_progress");
     const bool is_enough = waiting >= column_value("total") && waiting > 0;
-    if (waiting < 0 || (db::get<bool>(row, "waits") ? is_enough : waiting > 0))
-        return number +
-               describe_difference("buyer balance", column_value("buyers"), column_value("in_progress"));
+    if (waiting < 0 || (db::get<bool>(row, "is_open") ? is_enough : waiting > 0))
+        return number + describe_difference(
+                            "buyer balance", column_value("buyer_balance"), column_value("in_progress"));
     return "";
 }
 
@@ -98,7 +101,7 @@ std::vector<base::uuid> read_uuid_array(const pqxx::row& row, const char* column
 
 int known_imbalance_count(db::transaction& tx)
 {
-    return db::get<int>(tx.exec(count_imbalances)[0], "faults");
+    return db::get<int>(tx.exec(count_imbalances)[0], "imbalances");
 }
 
 } // namespace
@@ -128,8 +131,8 @@ int check_ledger_balances(db::transaction& tx)
         entry = db::get<std::int64_t>(r, "last");
         orders = read_uuid_array(r, "orders");
     }
-    for (const auto& row :
-        tx.exec(select_older, db::get<std::int64_t>(cursor[0], "last_order_number"), older_orders_per_check))
+    for (const auto& row : tx.exec(select_older_orders, db::get<std::int64_t>(cursor[0], "last_order_number"),
+             older_orders_per_check))
     {
         number = db::get<std::int64_t>(row, "last");
         const auto older = read_uuid_array(row, "orders");

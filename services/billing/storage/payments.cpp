@@ -42,7 +42,7 @@ constexpr db::statement select_method{"billing.select_method",
     " where seller_id = $1 and is_enabled and $2 = any (currencies) and provider = $3"
     " and (not is_test or billing.may_pay_in_test_mode($4, seller_id))"};
 
-constexpr db::statement select_waiting{"billing.select_waiting", R"(
+constexpr db::statement select_reusable_payment{"billing.select_reusable_payment", R"(
     select p.*, a.provider from billing.payments p join billing.provider_accounts a using (account_id)
     where p.order_id = $1 and p.account_id = $2 and p.amount = $3 and p.state in ('pending', 'requested', 'open')
       and p.is_test = a.is_test and p.charged_method_token is null
@@ -91,13 +91,14 @@ constexpr db::statement select_payments{"billing.select_payments", R"(
     select p.*, a.provider from billing.payments p join billing.provider_accounts a using (account_id)
     where p.order_id = $1 order by coalesce(p.reselected_at, p.created_at) desc, p.payment_id desc)"};
 
+// Here and below: only a bank transfer has `payment_instructions`.
 constexpr db::statement select_pending_payments{"billing.select_pending_payments", R"(
     select p.*, a.provider, o.number, o.email, o.title
     from billing.payments p join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
     where a.seller_id = $1 and p.state = 'open' and p.payment_instructions <> '' and o.state in ('open', 'expired')
       and p.created_at > now() - interval '60 days' order by p.created_at, p.payment_id)"};
 
-constexpr db::statement update_arrived{"billing.update_arrived",
+constexpr db::statement confirm_transfer{"billing.confirm_transfer",
     "update billing.payments set state = $4, amount = $2, succeeded_at = now(), next_check_at = null"
     " where payment_id = $1 and state = any ($3) and payment_instructions <> '' returning payment_id"};
 
@@ -161,7 +162,9 @@ payment find_or_create_payment(
     if (is_test != order.is_test)
         tx.exec(mark_test_order, order_id, is_test);
     extend_order_expiry(tx, order_id, db::get<base::time_point>(found[0], "until"));
-    if (const auto waiting = tx.exec(select_waiting, order_id, account_id, missing.parts); !waiting.empty()) {
+    if (const auto waiting = tx.exec(select_reusable_payment, order_id, account_id, missing.parts);
+        !waiting.empty())
+    {
         // Skips a locked payment: a worker that holds it may be waiting for this order's lock.
         tx.exec(reselect_payment, db::get<base::uuid>(waiting[0], "payment_id"));
         return read_payment(waiting[0]);
@@ -217,7 +220,7 @@ void confirm_bank_transfer(
     if (arrived.parts <= 0 || arrived.currency != payment.amount.currency)
         throw validation_error("amount", msg("Enter the amount received."));
     const auto [from, to] = transition_for(payment_trigger::succeeded);
-    if (tx.exec(update_arrived, payment_id, arrived.parts, from, to).empty())
+    if (tx.exec(confirm_transfer, payment_id, arrived.parts, from, to).empty())
         throw site::request_error(site::error_kind::conflict, site::slug::outdated,
             "This payment is not awaiting confirmation.", "id");
     const auto order = find_order(tx, payment.order_id).value();

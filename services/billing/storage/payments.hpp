@@ -73,12 +73,12 @@ struct pending_transfer
 // Payments that staff must confirm, because only the seller sees their money arrive: bank transfers. The
 // oldest first.
 std::vector<pending_transfer> list_pending_transfers(db::transaction& tx, const base::uuid& seller_id);
-// Records that `arrived` has arrived, which may be less or more than the payment asked for. Throws `request_error`:
+// Records the amount that has `arrived`, which may be less or more than the payment asked for. Throws `request_error`:
 // naming "amount"; not_found.
 void confirm_bank_transfer(
     db::transaction& tx, const site::actor& by, const base::uuid& payment_id, const money& arrived);
-// After a short transfer, a buyer may send the rest without opening our page. Returns the payment to confirm. Throws
-// `request_error` (conflict) unless the order is open, and has received a transfer.
+// After a transfer that was too small, a buyer may send the rest without opening our page. Returns the payment to
+// confirm. Throws `request_error` (conflict) unless the order is open, and has received a transfer.
 base::uuid add_transfer_for_rest(db::transaction& tx, const base::uuid& order_id);
 
 // ---- For the payment worker ----

@@ -90,6 +90,7 @@ constexpr db::statement count_contents{"billing.count_contents", R"(
       and (m = 0 or (l = 0 and exists (select from learning.v_structure where course_id = c and module_id = m)))
       and (l = 0 or exists (select from learning.v_structure where course_id = c and lesson_id = l)))"};
 
+// Returns a row for each item that is not sold per unit, which includes the nil ID of lessons.
 constexpr db::statement select_not_per_unit{"billing.select_not_per_unit", R"(
     select from unnest($1::uuid[]) i
     where not exists (select from billing.v_goods_terms where item_id = i and is_once is not null))"};
@@ -185,8 +186,8 @@ std::vector<content> deduplicate_contents(db::transaction& tx, std::vector<conte
                std::ranges::find(whole_courses, entry.course_id) != whole_courses.end();
     });
     for (const auto& r : tx.exec(select_covered, courses, modules))
-        std::erase(
-            all, content{db::get<std::int64_t>(r, "course_id"), 0, db::get<std::int64_t>(r, "lesson_id")});
+        std::erase(all, content{db::get<std::int64_t>(r, "course_id"), /*module_id=*/0,
+                            db::get<std::int64_t>(r, "lesson_id")});
     return all;
 }
 

@@ -1,4 +1,4 @@
-// Products, prices and promo codes (billing.products, prices and codes).
+// Products, prices and promo codes (billing.products, prices and promo_codes).
 //
 // A promo code never exceeds its usage limit, because that would spend the seller's money. An order counts as one use.
 // An unpaid order reserves its use for ten minutes from the buyer's first order with the code. After that, another
@@ -53,7 +53,7 @@ struct product
     product_state state = product_state::draft;
     std::vector<content> contents{}; // sorted by their ids; no content includes another
     std::vector<money> prices{};     // one for each currency, in the order of `currency`
-    // To save_product(), `no_videos` means "as before"; a new product then unlocks by passing in paywalled courses.
+    // To save_product(), `no_videos` means "as before"; a new product then gets `on_progress` in paywalled courses.
     billing::unlock_mode unlock_mode = billing::unlock_mode::no_videos;
     std::optional<int> capacity{};                    // nothing: unlimited
     std::optional<base::uuid> shares_capacity_with{}; // a buyer also takes one of that product's seats
@@ -88,9 +88,9 @@ std::optional<product> find_product(db::transaction& tx, const base::uuid& produ
 std::vector<product> list_products_on_sale(db::transaction& tx, std::int64_t course_id);
 
 // Inserts or replaces the whole product, by its id. Contents must belong to the seller's courses, and a product on
-// sale needs contents and a price. Throws `request_error`: naming the wrong field ("title", "about", "days", "until",
-// "contents", "prices", "places", "shares_capacity_with"); not_found for another seller's product; conflict for a listed
-// product.
+// sale needs contents and a price. Throws `request_error`: naming the wrong field ("title", "description", "days",
+// "until", "contents", "prices", "capacity", "shares_capacity_with"); not_found for another seller's product; conflict
+// for a listed product.
 void save_product(db::transaction& tx, const site::actor& by, const product& params);
 
 struct promo_code
@@ -116,9 +116,9 @@ BOOST_DESCRIBE_STRUCT(promo_code, (),
 std::vector<promo_code> list_promo_codes(db::transaction& tx, const base::uuid& seller_id);
 std::optional<promo_code> find_promo_code(
     db::transaction& tx, const base::uuid& seller_id, std::string_view raw_code);
-// Inserts or updates the code by its id, and leaves `taken` unchanged. Throws `request_error`: naming "code",
-// "percent", "less.amount", "product_id", "max_redemptions", "max_per_person" or "until"; not_found for another seller's
-// code.
+// Inserts or updates the code by its id, and leaves `redemption_count` unchanged. Throws `request_error`: naming
+// "code", "percent", "amount_off.amount", "product_id", "max_redemptions", "max_per_person" or "until"; not_found for
+// another seller's code.
 void save_promo_code(db::transaction& tx, const site::actor& by, const promo_code& params);
 
 // The price with the code's discount. A fixed discount in another currency changes nothing.

@@ -18,6 +18,7 @@ BOOST_DESCRIBE_STRUCT(renewal_state, (),
 
 namespace {
 
+// Access without an end is reported as `is_covered_indefinitely`; any date from 2200 on stands for that.
 constexpr db::statement select_period_parts{"billing.select_period_parts", R"(
     select p.is_replaced, p.is_archived, p.is_blocked, p.is_unavailable, p.is_course_ending,
       coalesce(p.covered_until >= '2200-01-01', false) as is_covered_indefinitely,

@@ -56,8 +56,8 @@ constexpr db::statement update_grace{"billing.update_grace", R"(
 constexpr db::statement update_due_at{
     "billing.update_due_at", "update billing.subscriptions set due_at = $2 where subscription_id = $1"};
 
-// The order has what the seller has added to the product, and loses nothing that the seller has removed. It takes no
-// check of seats, because the subscriber has one.
+// The order has what the seller has added to the product, and loses nothing that the seller has removed. Seats are not
+// checked, because the subscriber already has one.
 constexpr db::statement insert_renewal_order{"billing.insert_renewal_order", R"(
     insert into billing.orders (order_id, subscription_id, period, seller_id, product_id, user_id, mailbox_id, title,
       term, days, currency, full_price, total, renewal_consent, is_test, contents, unlock_mode, progress_gated_course_ids,
@@ -163,7 +163,8 @@ void hold_renewal(db::transaction& tx, const base::uuid& id, hold_reason reason)
     notify_renewal_postponed(tx, find_subscription(tx, id).value());
 }
 
-// Telegram's charge pays the next period, or is refunded. One that is refunded already comes again after a restore.
+// Telegram's charge pays the next period, or is refunded. After a restore from a backup, we may see a charge again that
+// is already refunded.
 void assign_due_charge(db::transaction& tx, const base::uuid& id, untracked_payment& charge)
 {
     auto state = load_renewal_state(tx, id);

@@ -1,5 +1,5 @@
-// Renews subscriptions: carries out the steps of domain/renewal_decision.hpp, and credits the charges that we did not
-// see coming.
+// Renews subscriptions: carries out the steps of domain/renewal_decision.hpp, and credits the charges that Telegram has
+// made or that a restored backup has lost.
 //
 // A period is one order. Its ID, and that of each attempt to charge it, follow from the subscription and the period,
 // and the payment worker looks for an attempt at the provider before it makes it. So neither a crash nor a restored
@@ -16,9 +16,9 @@
 
 namespace coursegate::billing {
 
-// Leases the subscriptions that need advance_subscription(). After a crash or an error they come again in a minute.
+// Leases the subscriptions that need advance_subscription(). After a crash or an error they are due again in a minute.
 std::vector<base::uuid> claim_due_subscriptions(db::transaction& tx, int limit);
-// Does all that is due for the subscription now, and plans the next look at it. Idempotent.
+// Does all that is due for the subscription now, and schedules its next check. Idempotent.
 void advance_subscription(db::transaction& tx, const base::uuid& subscription_id);
 
 // Returns the ID of the next period's order, which it creates or reopens if need be. Lock the subscription first.

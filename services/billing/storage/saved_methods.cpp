@@ -15,8 +15,8 @@ constexpr db::statement select_label{"billing.select_label",
 constexpr db::statement clear_detach_at{
     "billing.clear_detach_at", "update billing.saved_methods set detach_at = null where payment_id = $1"};
 
-constexpr db::statement update_released{
-    "billing.update_released", "update billing.saved_methods set detach_at = now() where payment_id = $1"};
+constexpr db::statement schedule_detach{
+    "billing.schedule_detach", "update billing.saved_methods set detach_at = now() where payment_id = $1"};
 
 constexpr db::statement lease_releases{"billing.lease_releases", R"(
     with due as (select payment_id from billing.saved_methods where detach_at <= now()
@@ -27,7 +27,8 @@ constexpr db::statement lease_releases{"billing.lease_releases", R"(
     select t.payment_id, t.token, a.*
     from taken t join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id))"};
 
-// Forgetting its token is the only way to revoke a card at YooKassa. A payment that the provider knows needs none.
+// Forgetting its token is the only way to revoke a card at YooKassa. Charges that have reached the provider no longer
+// need their copy of the token.
 constexpr db::statement forget_charged_method{"billing.forget_charged_method", R"(
     update billing.payments p set charged_method_token = ''
     from billing.saved_methods m join billing.payments saved using (payment_id) join billing.orders first using (order_id)
@@ -62,7 +63,7 @@ void keep_saved_method(db::transaction& tx, const base::uuid& payment_id)
 
 void schedule_method_release(db::transaction& tx, const base::uuid& payment_id)
 {
-    tx.exec(update_released, payment_id);
+    tx.exec(schedule_detach, payment_id);
     tx.wake_after_commit(std::string(subscriptions_topic));
 }
 

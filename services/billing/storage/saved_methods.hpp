@@ -17,7 +17,7 @@ namespace coursegate::billing {
 // Does nothing if `token` is empty.
 void add_saved_method(db::transaction& tx, const base::uuid& payment_id, const std::string& token,
     const std::string& label = {});
-// Of the method that pays the subscription. Empty if the provider names none, or if it has been revoked.
+// The label of the method that pays the subscription. Empty if the provider names none, or if it has been revoked.
 std::string load_saved_method_label(db::transaction& tx, const base::uuid& subscription_id);
 void keep_saved_method(db::transaction& tx, const base::uuid& payment_id);
 void schedule_method_release(db::transaction& tx, const base::uuid& payment_id);
@@ -28,7 +28,7 @@ struct due_release
     base::uuid payment_id{};
     std::string token;
 };
-// Leases the tokens that are due. Each comes again, after a pause that grows to an hour, until it is deleted.
+// Leases the tokens that are due. Each is retried with exponential backoff, up to an hour, until it is deleted.
 std::vector<due_release> claim_due_releases(db::transaction& tx, const base::keyring& keys, int limit);
 void delete_saved_method(db::transaction& tx, const base::uuid& payment_id);
 

@@ -14,7 +14,7 @@ BOOST_DESCRIBE_STRUCT(stock_level, (), (max_count, taken, held))
 namespace {
 
 constexpr db::statement select_available_seats{
-    "billing.select_available_seats", "select billing.available_seats($1, $2) as capacity"};
+    "billing.select_available_seats", "select billing.available_seats($1, $2) as seats"};
 
 constexpr db::statement select_sold_out_title{"billing.select_sold_out_title", R"(
     select title from billing.products
@@ -23,10 +23,10 @@ constexpr db::statement select_sold_out_title{"billing.select_sold_out_title", R
         select from billing.orders where user_id = $2 and product_id = $1 and state in ('open', 'paid')))"};
 
 constexpr db::statement select_locked_seats{
-    "billing.select_locked_seats", "select billing.lock_available_seats($1, $2) as capacity"};
+    "billing.select_locked_seats", "select billing.lock_available_seats($1, $2) as seats"};
 
 constexpr db::statement select_unreserved_seats{
-    "billing.select_unreserved_seats", "select billing.lock_unreserved_seats($1, $2) as capacity"};
+    "billing.select_unreserved_seats", "select billing.lock_unreserved_seats($1, $2) as seats"};
 
 constexpr db::statement select_is_hoarding{
     "billing.select_is_hoarding", "select where billing.is_hoarding($1, $2, $3)"};
@@ -47,7 +47,7 @@ constexpr db::statement lock_codes_of_late_buyer{"billing.lock_codes_of_late_buy
     order by code_id for no key update)"};
 
 constexpr db::statement select_has_seats_again{"billing.select_has_seats_again", R"(
-    select coalesce(billing.lock_available_seats(product_id, user_id, order_id) >= quantity, true) as has_places
+    select coalesce(billing.lock_available_seats(product_id, user_id, order_id) >= quantity, true) as has_seats
     from billing.orders where order_id = $1)"};
 
 constexpr db::statement lock_sellers_of_orders{"billing.lock_sellers_of_orders", R"(
@@ -55,7 +55,7 @@ constexpr db::statement lock_sellers_of_orders{"billing.lock_sellers_of_orders",
       select distinct seller_id from billing.orders where order_id = any ($1) order by seller_id) sellers)"};
 
 // A subscriber keeps the seat until the renewal is paid or cancelled, however long billing was down.
-constexpr db::statement leave_ended_seats{"billing.leave_ended_seats", R"(
+constexpr db::statement release_ended_seats{"billing.release_ended_seats", R"(
     update billing.orders set has_released_seat = true where order_id = any (array(
         select order_id from billing.orders o where state = 'paid' and ends_at <= now() and not has_released_seat
           and not exists (select from billing.subscriptions s
@@ -71,6 +71,8 @@ constexpr db::statement schedule_payments_to_close{"billing.schedule_payments_to
       where o.order_id = any ($1) and o.holds_seats and p.state = 'open' and p.next_check_at is not null
       for no key update of p skip locked)))"};
 
+// Changes no row unless the product $3, whose capacity is to be shared, is the same seller's, has its own limit, and no
+// chain of sharing would arise.
 constexpr db::statement update_seats{"billing.update_seats", R"(
     update billing.products p set capacity = $2, shares_capacity_with = $3
     where product_id = $1 and ($3::uuid is null or $3 = shares_capacity_with
@@ -89,7 +91,7 @@ constexpr db::statement compare_stocks{"billing.compare_stocks", R"(
         order by stock_id limit 100),
       noted as (update billing.ledger_check_cursor
         set last_stock_id = (select stock_id from next order by stock_id offset 99))
-    select s.stock_id, format('stock %s, taken capacity: %s counted, %s in orders', s.stock_id, s.taken, c.taken) as what
+    select s.stock_id, format('stock %s, taken capacity: %s counted, %s in orders', s.stock_id, s.taken, c.taken) as description
     from billing.stocks s, billing.count_seats(s.has_product_sources, s.sources) c
     where s.stock_id = any (array(select stock_id from next union select order_id from billing.ledger_errors))
       and s.taken <> c.taken)"};
@@ -99,7 +101,7 @@ constexpr db::statement compare_stocks{"billing.compare_stocks", R"(
 std::optional<int> available_seats(
     db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)
 {
-    return db::get_optional<int>(tx.exec(select_available_seats, product_id, user_id)[0], "capacity");
+    return db::get_optional<int>(tx.exec(select_available_seats, product_id, user_id)[0], "seats");
 }
 
 std::optional<std::string> title_if_sold_out(
@@ -113,13 +115,13 @@ std::optional<std::string> title_if_sold_out(
 std::optional<int> lock_available_seats(
     db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)
 {
-    return db::get_optional<int>(tx.exec(select_locked_seats, product_id, user_id)[0], "capacity");
+    return db::get_optional<int>(tx.exec(select_locked_seats, product_id, user_id)[0], "seats");
 }
 
 std::optional<int> lock_unreserved_seats(
     db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)
 {
-    return db::get_optional<int>(tx.exec(select_unreserved_seats, product_id, user_id)[0], "capacity");
+    return db::get_optional<int>(tx.exec(select_unreserved_seats, product_id, user_id)[0], "seats");
 }
 
 bool has_held_unpaid_seats_too_long(
@@ -143,7 +145,7 @@ std::optional<order> find_seat_reservation(
 bool try_reclaim_expired_seats(db::transaction& tx, const base::uuid& order_id)
 {
     tx.exec(lock_codes_of_late_buyer, order_id);
-    return db::get<bool>(tx.exec(select_has_seats_again, order_id)[0], "has_places");
+    return db::get<bool>(tx.exec(select_has_seats_again, order_id)[0], "has_seats");
 }
 
 void lock_stocks_of(db::transaction& tx, const std::vector<base::uuid>& orders)
@@ -154,7 +156,7 @@ void lock_stocks_of(db::transaction& tx, const std::vector<base::uuid>& orders)
 
 int release_expired_seats(db::transaction& tx, int limit)
 {
-    const auto ended = read_order_ids(tx.exec(leave_ended_seats, limit));
+    const auto ended = read_order_ids(tx.exec(release_ended_seats, limit));
     lock_stocks_of(tx, ended);
     return static_cast<int>(ended.size());
 }
@@ -187,7 +189,7 @@ std::vector<std::pair<base::uuid, std::string>> find_inconsistent_stocks(db::tra
 {
     std::vector<std::pair<base::uuid, std::string>> out;
     for (const auto& r : tx.exec(compare_stocks))
-        out.emplace_back(db::get<base::uuid>(r, "stock_id"), db::get<std::string>(r, "what"));
+        out.emplace_back(db::get<base::uuid>(r, "stock_id"), db::get<std::string>(r, "description"));
     return out;
 }
 

@@ -13,7 +13,7 @@ namespace {
 
 using texts::msg;
 
-// A subscription that is locked now is found by the next run.
+// Sets or clears blocked_at wherever it differs from the view. Skips locked rows, which the next run finds.
 constexpr db::statement update_blocked{"billing.update_blocked", R"(
     with blocked as (select subscription_id from billing.blocked_subscriptions),
       known as (select subscription_id from billing.subscriptions where blocked_at is not null)

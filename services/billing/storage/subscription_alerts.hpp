@@ -6,8 +6,8 @@
 
 namespace coursegate::billing {
 
-// Notices bans, manual locks and closures that have begun or ended, which no event tells billing of. Their subscriptions
-// are judged again, and the seller is offered a refund once. Unpaid orders for a closed course expire.
+// Notices bans, manual locks and closures that have begun or ended, which no event tells billing of. The affected
+// subscriptions become due, and the seller is offered a refund once. Unpaid orders for a closed course expire.
 void track_blocked_subscribers(db::transaction& tx);
 bool is_refund_offered(db::transaction& tx, const base::uuid& order_id);
 

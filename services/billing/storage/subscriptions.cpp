@@ -64,7 +64,7 @@ constexpr db::statement update_unpaid_period{"billing.update_unpaid_period", R"(
     update billing.orders set state = $3, expires_at = least(expires_at, now())
     where subscription_id = $1 and state = any ($2) returning order_id)"};
 
-// The buyer's other subscription to the same may have had its grace on the same order.
+// Makes the buyer's other subscriptions due, because one for the same contents may have shared this one's grace period.
 constexpr db::statement update_others_due{"billing.update_others_due", R"(
     update billing.subscriptions set due_at = now() where state <> 'cancelled' and subscription_id = any (array(
       select e.order_id from billing.orders o join billing.orders e using (user_id) where o.order_id = $1 and e.period = 1)))"};

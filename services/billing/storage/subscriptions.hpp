@@ -7,8 +7,8 @@
 // wording, and its ID is the subscription's. Each later period is an order of its own, so receipts, refunds, seats and
 // reports need nothing new.
 //
-// Temporary access postpones the charge. Lifetime access, a larger subscription or a newer one to the same replaces the
-// subscription. A later refund does not revive it, because its card has been released.
+// Temporary access postpones the charge. Lifetime access, a larger subscription or a newer one for the same contents
+// replaces the subscription. A later refund does not revive it, because its card has been released.
 #pragma once
 
 #include "domain/money.hpp"
@@ -41,7 +41,7 @@ struct subscription
     std::int64_t course_id = 0; // the first one of its contents
     std::string email;
     std::string title;
-    billing::term term = billing::term::month; // `days` for Telegram's 30
+    billing::term term = billing::term::month; // `days` for Stars, which renew every 30 days
     money amount;                              // of each renewal
     provider_kind provider{};
     bool is_test = false;
@@ -50,7 +50,7 @@ struct subscription
     base::time_point renews_at{};
     std::optional<base::time_point> paid_until{};
     std::optional<base::uuid> unpaid_order_id{};     // while it is past due
-    std::optional<base::time_point> grace_ends_at{}; // likewise
+    std::optional<base::time_point> grace_ends_at{}; // while it is past due
     std::optional<base::time_point> cancelled_at{};
     std::optional<cancel_reason> reason{};
     std::optional<hold_reason> hold{};         // while its next charge is postponed

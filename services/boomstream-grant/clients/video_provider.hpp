@@ -1,4 +1,4 @@
-// Boomstream's client, under this service's names. It is in libs/boomstream, because the probe uses it too.
+// Includes Boomstream's client for this service. It lives in libs/boomstream, because other programs use it too.
 #pragma once
 
 #include "domain/buyer_audit.hpp"

@@ -38,7 +38,8 @@ std::vector<finding> compare_buyers(
     std::unordered_map<std::string, int> times_listed;
     times_listed.reserve(listed_buyers.size());
     for (const auto& listed : listed_buyers) {
-        // A student may have chosen an address that looks like ours.
+        // Probe, visitor and preview buyers are not audited. The code is checked too, because a student's address may
+        // look like one of theirs.
         if (is_synthetic_email(listed.email) && !by_hash.contains(listed.hash.expose()))
             continue;
         if (++times_listed[listed.hash.expose()] > 1) {
@@ -68,7 +69,7 @@ std::vector<finding> compare_buyers(
         if (match->state == buyer_state::gone) {
             if (match->is_settled)
                 out.push_back(make_finding(finding_kind::extra, *match,
-                    "Deleted in Coursegate, but still listed in Boomstream.", true));
+                    "Deleted in Coursegate, but still listed in Boomstream.", /*can_repair=*/true));
             continue;
         }
         if (match->state != buyer_state::live || !match->is_settled)
@@ -77,18 +78,19 @@ std::vector<finding> compare_buyers(
             out.push_back(make_finding(finding_kind::wrong_expiry, *match,
                 "Expires at " + format_moscow_time(*listed.ends_at) + " (Moscow) instead of " +
                     format_moscow_time(match->ends_at) + ".",
-                true));
+                /*can_repair=*/true));
         // A new buyer may also begin with 0; it then gets the subscription's number of activations.
         if (listed.activations_left && *listed.activations_left == 0 &&
             match->max_activations.value_or(0) > 0)
             out.push_back(make_finding(finding_kind::used_up, *match,
-                "No activations are left: the video will not play on a new device.", false));
+                "No activations are left: the video will not play on a new device.", /*can_repair=*/false));
     }
     for (const auto& buyer : local_buyers)
         if (buyer.state == buyer_state::live && buyer.is_settled &&
             !times_listed.contains(buyer.hash.expose()))
-            out.push_back(make_finding(
-                finding_kind::missing, buyer, "Unlocked in Coursegate, but not listed in Boomstream.", true));
+            out.push_back(make_finding(finding_kind::missing, buyer,
+                "Unlocked in Coursegate, but not listed in Boomstream.",
+                /*can_repair=*/true));
     return out;
 }
 

@@ -14,7 +14,7 @@ struct local_buyer
 {
     base::uuid buyer_id{};
     base::uuid user_id{};
-    base::secret hash;
+    base::secret hash; // the access code
     buyer_state state = buyer_state::live;
     // The buyer reached this state before the list was requested, and no call is in flight. A difference
     // counts only for a settled buyer.
@@ -41,7 +41,7 @@ struct finding
     std::string email; // of an external buyer, so that the author can recognise the person
     const listed_buyer* external = nullptr; // the external buyer; points into the compared list
     bool can_repair = false;
-    std::string detail; // a message; never the hash
+    std::string detail; // for people; never contains the access code
 };
 
 // An extra buyer is repaired (deleted) only if we deleted it before. The author or a legacy system may have added the

@@ -23,8 +23,8 @@ public:
     // A site's only course delays no other, and is never limited.
     void set_course_count(std::ptrdiff_t count);
 
-    // A course leaves one slot to the other courses, and its backfill leaves one more to its own fresh calls. A paused
-    // course gets none.
+    // A course leaves one slot to the other courses, and its backfill leaves one more to its own fresh calls. A course
+    // that is backing off after a 429 or after failures gets none.
     bool has_free_slot(std::int64_t course_id, call_priority priority);
     course_slot try_acquire(std::int64_t course_id, call_priority priority); // null if none is free
 

@@ -47,7 +47,7 @@ enum class call_rank
 };
 BOOST_DESCRIBE_ENUM(call_rank, awaited, normal, first_lesson, bulk)
 
-// The rank of a student whose own change belongs in this queue.
+// The rank with which to mark a single student so that they land in `queue`.
 constexpr student_rank rank_in(call_priority queue)
 {
     return queue == call_priority::fresh ? student_rank::single_change : student_rank::backfill;

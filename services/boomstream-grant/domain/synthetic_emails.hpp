@@ -10,7 +10,8 @@
 
 namespace coursegate::boomstream_grant {
 
-// The mark is not in the domain, which changes with the site's URL.
+// is_synthetic_email() recognizes ".coursegate@". The marker is in the local part, because the domain changes with the
+// site's URL.
 inline std::string synthetic_email(const std::string& name, const std::string& domain)
 {
     return name + ".coursegate@" + domain;
@@ -55,7 +56,7 @@ inline std::string alias_email(
     const auto at_sign = own_email.rfind('@');
     if (!domain.empty() || at_sign == std::string::npos)
         return "student-" + id + "@" + domain;
-    // The part before the @ may have 64 characters. The end of an ID is its random part.
+    // The local part may have 64 characters: 51 of the student's, "+", and the id's last 12, which are random.
     return own_email.substr(0, at_sign).substr(0, 51) + "+" + id.substr(id.size() - 12) +
            own_email.substr(at_sign);
 }

@@ -57,7 +57,7 @@ async::task<void> job_runner::stop()
     context_.is_stopping = true;
     context_.budget.reject_new_calls();
     co_await loops_.stop();
-    co_await context_.tasks.close(false);
+    co_await context_.tasks.close(/*cancel=*/false);
     co_await video_metadata_.stop();
 }
 

@@ -25,7 +25,7 @@ public:
 
 private:
     async::loop& add_slow_loop(std::string name, async::loop::step step);
-    // Follows up on calls without a trusted outcome, keys that may not work, and buyers that may not play.
+    // Repeats calls of unknown outcome, probes API keys, and runs refresh_buyers(), whichever is due.
     async::task<std::chrono::microseconds> poll_unresolved();
 
     worker_context& context_;

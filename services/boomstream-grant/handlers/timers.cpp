@@ -14,7 +14,8 @@ namespace coursegate::boomstream_grant {
 namespace {
 
 constexpr std::chrono::seconds full_sweep_interval{3600};
-constexpr std::chrono::seconds time_for_queued_events{30}; // they mark the same students, and more urgently
+// After an outage the sweep lets the broker's backlog go first, because its events mark students with a higher rank.
+constexpr std::chrono::seconds time_for_queued_events{30};
 constexpr int stale_batch_size = 2000;
 
 } // namespace

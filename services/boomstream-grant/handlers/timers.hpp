@@ -5,12 +5,12 @@
 
 namespace coursegate::boomstream_grant {
 
-// These three mark students for the workers.
+// Marks the students who have a request without an outcome, including requests whose event was lost.
 async::task<void> enqueue_unfinished_students(worker_context& context);
-// Expired access closes at Boomstream within 10 s.
+// Marks the students whose recheck_at has come, so that expired access is revoked at Boomstream within 10 s.
 async::task<void> enqueue_due_students(worker_context& context);
-// Covers all students within an hour. The broker may have lost events before `receiving_since`, so a student who was
-// last reconciled earlier does not wait that long.
+// Marks the students who have not been reconciled for an hour. The broker may have lost events before
+// `receiving_since`, so those last reconciled before that time are marked sooner.
 async::task<void> enqueue_stale_students(worker_context& context, base::time_point receiving_since = {});
 
 async::task<void> request_daily_audits(worker_context& context);

@@ -24,8 +24,8 @@ struct context
     const site::pages& pages;
     std::string site_url{}; // the site's public URL
     // Renders the PDFs of tickets, away from the event loop.
-    std::shared_ptr<async::thread_pool> pdf_threads =
-        std::make_shared<async::thread_pool>(async::thread_pool_settings{"pdf", 1, 64, true});
+    std::shared_ptr<async::thread_pool> pdf_threads = std::make_shared<async::thread_pool>(
+        async::thread_pool_settings{.name = "pdf", .threads = 1, .queue = 64, .low_priority = true});
 };
 
 // All routes that slice.json lists.

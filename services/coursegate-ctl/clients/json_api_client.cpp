@@ -156,7 +156,7 @@ nlohmann::json json_api::put(const std::string& path, const nlohmann::json& body
 }
 
 void json_api::follow_stream(const std::string& path, std::chrono::milliseconds max_wait,
-    const std::function<bool(const std::string& type, const nlohmann::json& data)>& take)
+    const std::function<bool(const std::string& type, const nlohmann::json& data)>& on_data)
 {
     const auto ends_at = std::chrono::steady_clock::now() + max_wait;
     http::sse_parser parser;
@@ -172,7 +172,7 @@ void json_api::follow_stream(const std::string& path, std::chrono::milliseconds 
         std::optional<base::result<int>> status;
         const auto on_event = [&](const http::sse_event& event) {
             const auto data = nlohmann::json::parse(event.data, nullptr, false);
-            return data.is_discarded() || take(event.event, data);
+            return data.is_discarded() || on_data(event.event, data);
         };
         const auto on_chunk = [&](std::string_view chunk) {
             failures = 0;
@@ -195,7 +195,7 @@ void json_api::follow_stream(const std::string& path, std::chrono::milliseconds 
                                                   : connection_error_message(status->error()),
                 status->has_value() ? **status : 0);
         if (should_continue && std::chrono::steady_clock::now() < ends_at)
-            // The gateway restarts: try again soon.
+            // The stream broke, as it does when the gateway restarts, so reconnect soon.
             std::this_thread::sleep_for(std::chrono::milliseconds(300));
     }
 }

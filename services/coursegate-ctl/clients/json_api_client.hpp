@@ -34,7 +34,7 @@ public:
     // Telegram's Bot API, through its proxy if there is one. `url` is TELEGRAM_API_URL, and may be empty.
     static json_api telegram(const std::string& url);
 
-    // Throws call_failed. An empty `body` sends none.
+    // Throws call_failed. A null `body` sends none.
     nlohmann::json call(
         const std::string& method, const std::string& path, const nlohmann::json* body = nullptr);
     nlohmann::json get(const std::string& path);
@@ -42,10 +42,10 @@ public:
     nlohmann::json post(const std::string& path, const nlohmann::json& body);
     nlohmann::json put(const std::string& path, const nlohmann::json& body);
 
-    // Reads a server-sent event stream until `take` returns false or `max_wait` passed; reconnects where it
-    // broke (Last-Event-ID). `take` gets the event's type and data.
+    // Reads a server-sent event stream until `on_data` returns false or `max_wait` has passed. It resumes a broken
+    // connection with Last-Event-ID. `on_data` gets the event's type and data.
     void follow_stream(const std::string& path, std::chrono::milliseconds max_wait,
-        const std::function<bool(const std::string& type, const nlohmann::json& data)>& take);
+        const std::function<bool(const std::string& type, const nlohmann::json& data)>& on_data);
 
 private:
     struct impl;

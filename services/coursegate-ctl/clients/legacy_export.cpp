@@ -51,7 +51,7 @@ std::string parse_access_code(std::string text)
     return is_digits_of_length(text, 9) ? text : std::string();
 }
 
-// A guess would give access or take it away, so an unknown form stops the import.
+// Guessing at an unreadable value could wrongly grant or deny access, so it stops the import.
 std::runtime_error unreadable_field(const nlohmann::json& row, const std::string& row_name, const char* field)
 {
     return std::runtime_error(
@@ -165,9 +165,9 @@ void read_people(std::map<std::string, legacy_rows>& tables, const std::string& 
         passwords[field_text(row, "user_id")].push_back(read_password(row));
     const auto telegram_ids = unambiguous_ids(tables["users"], "telegram_id", 18, out);
     const auto google_subs = unambiguous_ids(tables["users"], "google_sub", 255, out);
-    std::map<std::string, const nlohmann::json*> at_telegram;
+    std::map<std::string, const nlohmann::json*> unmatched_telegram_rows;
     for (const auto& row : tables["telegram_users"])
-        at_telegram[field_text(row, "id")] = &row;
+        unmatched_telegram_rows[field_text(row, "id")] = &row;
     for (const auto& row : tables["users"]) {
         legacy_user person;
         const auto id = field_text(row, "id");
@@ -182,10 +182,10 @@ void read_people(std::map<std::string, legacy_rows>& tables, const std::string& 
         if (const auto other = codes.find(id); person.code.empty() && other != codes.end())
             person.code = other->second;
         person.access = legacy_access_of(passwords[id], !read_flag(row, person.row, "video_access"), today);
-        const auto telegram_row = at_telegram.find(field_text(row, "telegram_id"));
-        if (telegram_row != at_telegram.end()) {
+        const auto telegram_row = unmatched_telegram_rows.find(field_text(row, "telegram_id"));
+        if (telegram_row != unmatched_telegram_rows.end()) {
             person.phone = normalize_phone(field_text(*telegram_row->second, "phone"), person.row, out);
-            at_telegram.erase(telegram_row);
+            unmatched_telegram_rows.erase(telegram_row);
         }
         if (const auto role = field_text(row, "role"); !role.empty() && role != "0")
             out.skipped.push_back(
@@ -205,7 +205,7 @@ void read_people(std::map<std::string, legacy_rows>& tables, const std::string& 
     }
     resolve_shared_stepik_ids(out);
     for (const auto& row : tables["telegram_users"])
-        if (at_telegram.contains(field_text(row, "id")))
+        if (unmatched_telegram_rows.contains(field_text(row, "id")))
             out.skipped.push_back(
                 fmt::format("telegram_users {}: no matching row in users", field_text(row, "id")));
 }

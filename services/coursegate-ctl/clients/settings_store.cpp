@@ -69,17 +69,17 @@ setting_values environment_settings()
 void export_settings_to_env()
 {
     for (const auto& [name, value] : read_settings_file())
-        ::setenv(name.c_str(), value.c_str(), 0);
+        ::setenv(name.c_str(), value.c_str(), /*overwrite*/ 0);
 }
 
 namespace {
 
-void write_atomically(const std::string& path, const std::string& text, mode_t readers)
+void write_atomically(const std::string& path, const std::string& text, mode_t permissions)
 {
     const auto temporary_path = path + ".new";
     std::filesystem::create_directories(std::filesystem::path(path).parent_path());
     const int file = ::open(temporary_path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    const bool is_written = file >= 0 && ::fchmod(file, readers) == 0 &&
+    const bool is_written = file >= 0 && ::fchmod(file, permissions) == 0 &&
                             ::write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size()) &&
                             ::fsync(file) == 0;
     const int error_number = errno;

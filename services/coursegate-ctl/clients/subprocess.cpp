@@ -113,7 +113,7 @@ process_result run_with_deadline(const std::string& path, const std::vector<std:
         return {program.exit_code(), out.content()};
     const auto group = -program.id();
     ::kill(group, SIGTERM);
-    // The whole time, even if a wrapper script ends at once: its `su` must pass the signal to another session.
+    // Wait the full grace period even if a wrapper script ends at once: its `su` must still forward the signal.
     std::this_thread::sleep_for(termination_grace);
     ::kill(group, SIGKILL);
     ends_within(program, termination_grace);

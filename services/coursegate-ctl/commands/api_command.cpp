@@ -199,7 +199,7 @@ void collect_rows(const nlohmann::json& from, const std::string& path, std::vect
         collect_rows(from[path.substr(0, dot)], dot == path.size() ? "" : path.substr(dot + 1), out);
 }
 
-// Characters, not bytes.
+// Counts UTF-8 characters by skipping continuation bytes.
 std::size_t character_count(const std::string& text)
 {
     return static_cast<std::size_t>(
@@ -249,7 +249,7 @@ std::optional<courses::request_state> request_state_of(const nlohmann::json& res
     return base::find_enum<courses::request_state>(response.value("state", ""));
 }
 
-// A reconciliation that has failed has the same word as a sync.
+// A failed reconciliation reports the same `outcome` as a failed sync, so one enum reads both.
 bool has_failed(const nlohmann::json& response)
 {
     const auto outcome = response.value("outcome", nlohmann::json());
@@ -271,15 +271,15 @@ nlohmann::json poll_until_done(json_api& api, const std::string& path)
     const auto ends_at = std::chrono::steady_clock::now() + poll_timeout;
     progress line;
     for (;;) {
-        auto now = api.get(path);
-        const auto state = now.value("state", "");
-        const auto detail = now.value("detail", nlohmann::json());
-        // The daemon has seen the request, and it waits for something.
+        auto response = api.get(path);
+        const auto state = response.value("state", "");
+        const auto detail = response.value("detail", nlohmann::json());
+        // A `detail` means that the daemon has postponed the request, and says why.
         const bool is_deferred = detail.is_string() && detail != "";
-        if (!is_in_progress(now) || is_deferred || std::chrono::steady_clock::now() > ends_at)
-            return now;
-        line.show(now.contains("pages_done") ? "pages" : state, now.value("pages_done", std::int64_t{0}),
-            now.value("pages_expected", std::int64_t{0}));
+        if (!is_in_progress(response) || is_deferred || std::chrono::steady_clock::now() > ends_at)
+            return response;
+        line.show(response.contains("pages_done") ? "pages" : state,
+            response.value("pages_done", std::int64_t{0}), response.value("pages_expected", std::int64_t{0}));
         std::this_thread::sleep_for(std::chrono::milliseconds(300));
     }
 }
@@ -304,13 +304,13 @@ int run_api_command(
     const api_command& command, runtime::environment& env, const std::vector<std::string>& argv)
 {
     const auto syntax = parse_usage(command.usage);
-    const bool changes = !command.request.starts_with("GET ");
+    const bool is_write = !command.request.starts_with("GET ");
     std::vector<std::string> value_options, switches{"--json"};
-    for (const auto& w : syntax.args)
-        if (!w.flag.empty())
-            (w.is_switch ? switches : value_options).push_back(w.flag);
-    const bool is_final = std::find(switches.begin(), switches.end(), "--yes") != switches.end();
-    if (changes)
+    for (const auto& argument : syntax.args)
+        if (!argument.flag.empty())
+            (argument.is_switch ? switches : value_options).push_back(argument.flag);
+    const bool is_irreversible = std::find(switches.begin(), switches.end(), "--yes") != switches.end();
+    if (is_write)
         switches.emplace_back("--dry-run");
     const arguments args{argv, value_options, switches};
     auto all = parse_arguments(syntax, args);
@@ -321,13 +321,13 @@ int run_api_command(
     json_api api{url, token};
     for (const auto* const person : {"user", "from"})
         if (all.contains(person))
-            all[person] = resolve_user(api, all[person], changes ? match_mode::exact : match_mode::partial);
+            all[person] = resolve_user(api, all[person], is_write ? match_mode::exact : match_mode::partial);
 
     auto request = build_request(command, all);
-    const bool is_dry_run = args.has("--dry-run") || (is_final && !args.has("--yes"));
-    if (changes)
+    const bool is_dry_run = args.has("--dry-run") || (is_irreversible && !args.has("--yes"));
+    if (is_write)
         request.body["dry_run"] = is_dry_run;
-    auto response = call_route(api, request.method, request.target, changes ? &request.body : nullptr);
+    auto response = call_route(api, request.method, request.target, is_write ? &request.body : nullptr);
     if (response.contains("poll_path"))
         response = poll_until_done(api, response["poll_path"].get<std::string>());
     if (const auto id = response.value("request_id", nlohmann::json());
@@ -343,8 +343,9 @@ int run_api_command(
         print_rows(response, command.rows);
     else
         print_all_fields(response);
-    if (changes && is_dry_run)
-        fmt::print(stderr, "nothing was changed{}\n", is_final ? "; run again with --yes to apply" : "");
+    if (is_write && is_dry_run)
+        fmt::print(
+            stderr, "nothing was changed{}\n", is_irreversible ? "; run again with --yes to apply" : "");
     return has_failed(response) ? 1 : 0;
 }
 

@@ -110,10 +110,10 @@ int run_definitions(runtime::environment& env, const std::vector<std::string>& a
         }
         return std::move(*found);
     };
-    const auto admin = login_in("AMQP_URL", true);
+    const auto admin = login_in("AMQP_URL", /*required=*/true);
     std::map<std::string, login> daemons;
     for (const auto& slice : slices::all())
-        if (auto found = login_in("AMQP_URL_" + slice.url_variable(), false))
+        if (auto found = login_in("AMQP_URL_" + slice.url_variable(), /*required=*/false))
             daemons.emplace(slice.service, std::move(*found));
     env.throw_if_errors();
     const auto vhost = amqp::parse_addresses(env.secret("AMQP_URL", "broker user")).front().vhost;

@@ -56,7 +56,7 @@ void require_room_for_redeploy(setting_values all)
     fit_to_servers(all, containers_in_a_redeploy);
 }
 
-// Names the settings that the operator has entered; later steps would name derived ones.
+// Tests the logins first, so that an error names a setting that the operator entered, and not a derived one.
 void require_working_logins(const setting_values& all)
 {
     try {

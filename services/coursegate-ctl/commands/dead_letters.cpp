@@ -1,4 +1,4 @@
-// dead: lists dead letters with their reasons, and redrives or drops them. A redrive or a drop says what it
+// dead-letters: lists dead letters with their reasons, and redrives or drops them. A redrive or a drop says what it
 // would do, and does it only with --yes. The gateway does the work, so that the audit log records it.
 #include "commands/dead_letters.hpp"
 
@@ -124,7 +124,7 @@ int list_queues(json_api& api, const std::string& queue, const nlohmann::json& f
     std::size_t total = 0;
     auto all = nlohmann::json::object();
     for (const auto& name : queues) {
-        auto found = fetch_dead_letters(api, name, filter, 1);
+        auto found = fetch_dead_letters(api, name, filter, /*limit=*/1);
         found.erase("messages");
         total += read_count_field(found, "found");
         if (read_count_field(found, "found") > 0 && !as_json) {
@@ -164,12 +164,12 @@ nlohmann::json wait_for_redrive(json_api& api, const std::string& path)
     progress line;
     const auto until = std::chrono::steady_clock::now() + redrive_timeout;
     for (;;) {
-        const auto now = api.get(path + "?limit=1"); // the whole list may be long
-        const auto open = static_cast<std::int64_t>(read_count_field(now, "in_queue"));
-        const auto finished =
-            static_cast<std::int64_t>(read_count_field(now, "done") + read_count_field(now, "failed_again"));
-        line.show("messages", finished, finished + open);
-        if (open == 0 || std::chrono::steady_clock::now() > until)
+        const auto status = api.get(path + "?limit=1"); // the whole list may be long
+        const auto in_queue = static_cast<std::int64_t>(read_count_field(status, "in_queue"));
+        const auto finished = static_cast<std::int64_t>(
+            read_count_field(status, "done") + read_count_field(status, "failed_again"));
+        line.show("messages", finished, finished + in_queue);
+        if (in_queue == 0 || std::chrono::steady_clock::now() > until)
             return api.get(path);
         std::this_thread::sleep_for(std::chrono::seconds(1));
     }
@@ -201,11 +201,11 @@ int run_dead_letters(runtime::environment& env, const std::vector<std::string>& 
         {"--yes", "--dry-run", "--json"}};
     const auto& pos = args.positional();
     const auto subcommand = pos.empty() ? std::string() : pos[0];
-    const bool changes = subcommand == "redrive" || subcommand == "drop";
-    if ((subcommand != "list" && subcommand != "show" && !changes) || pos.size() > 2 ||
+    const bool is_write = subcommand == "redrive" || subcommand == "drop";
+    if ((subcommand != "list" && subcommand != "show" && !is_write) || pos.size() > 2 ||
         (subcommand != "list" && pos.size() != 2))
         throw usage_error("expected list, show QUEUE, redrive QUEUE or drop QUEUE");
-    const bool is_confirmed = changes && args.has("--yes") && !args.has("--dry-run");
+    const bool is_confirmed = is_write && args.has("--yes") && !args.has("--dry-run");
     if (is_confirmed && args.value("--reason").empty())
         throw usage_error("--reason is required for the audit log");
     const auto queue = pos.size() == 2 ? resolve_queue_name(pos[1]) : std::string();
@@ -219,7 +219,7 @@ int run_dead_letters(runtime::environment& env, const std::vector<std::string>& 
         return list_queues(api, queue, filter, args.has("--json"));
 
     if (!is_confirmed) {
-        if (changes) { // a token that may list messages may not always change them
+        if (is_write) { // a dry run checks that the token may change messages, and not just list them
             auto trial = filter;
             trial.update({{"reason", args.value("--reason", "dry run")}, {"dry_run", true}});
             api.post(queue_api_path(queue), trial);

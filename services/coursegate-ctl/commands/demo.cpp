@@ -30,7 +30,8 @@ constexpr std::int64_t sample_course = 247644;
 constexpr std::int64_t author_course_id = 300001;
 constexpr const char* sample_template = "01900000-0000-7000-8000-000000247644";
 constexpr std::int64_t first_guest = 900'000'201;
-constexpr std::int64_t telegram_offset = 6'000'000'000; // the sandbox's
+constexpr std::int64_t telegram_offset =
+    6'000'000'000; // the sandbox's Telegram ID is the Stepik ID plus this
 constexpr auto demo_timeout = std::chrono::seconds(60);
 constexpr auto pass_interval = std::chrono::milliseconds(100);
 
@@ -40,7 +41,7 @@ struct student
     std::string user_id;
 };
 
-// Polls until `check` gives something; throws call_failed with the message otherwise.
+// Polls until `check` returns a value. Throws call_failed with the last error after demo_timeout.
 template <class F>
 auto wait_for(const std::string& description, F check)
 {
@@ -62,7 +63,7 @@ auto wait_for(const std::string& description, F check)
     }
 }
 
-// Lessons of the course in order, as the gateway knows them once stepik-sync has read the structure.
+// Waits until stepik-sync has read the course, and returns its lessons that have tasks, in order.
 std::vector<std::int64_t> wait_for_structure(json_api& gateway, display_names& names)
 {
     const auto course = wait_for("syncing the course structure", [&]() -> std::optional<nlohmann::json> {
@@ -194,7 +195,7 @@ void issue_demo_certificate(json_api& sandbox, json_api& gateway, std::size_t le
 }
 
 // A free show with three seats, today in Moscow: at 19:00, or later if that is less than an hour away. It lasts past
-// midnight then, and stays on sale until its end. A school with a show to come stays as it is.
+// midnight then, and stays on sale until its end. Does nothing if there is an upcoming show.
 void publish_demo_show(json_api& gateway)
 {
     using namespace std::chrono;
@@ -207,14 +208,14 @@ void publish_demo_show(json_api& gateway)
     const base::time_point midnight = floor<days>(now + 3h + 15min) - 3h;
     const auto start =
         std::clamp<base::time_point>(ceil<hours>(now) + 1h, midnight + 19h, midnight + 23h + 59min);
-    const nlohmann::json kind{{"title", "Вход"}, {"currency", "RUB"}, {"amount", "0"}};
+    const nlohmann::json ticket_type{{"title", "Вход"}, {"currency", "RUB"}, {"amount", "0"}};
     const auto show = gateway.put("/v1/shows/" + base::to_string(base::new_uuid()),
         {{"course_id", sample_course}, {"title", "Вечер живого кода"},
             {"description",
                 "Напишем вместе **телеграм-бота** с нуля и ответим на вопросы по курсу. Возьмите ноутбук."},
             {"starts_at", base::to_iso8601(start)}, {"ends_at", base::to_iso8601(start + 2h)},
             {"time_zone", "Europe/Moscow"}, {"venue", "Москва, Тверская, 7"}, {"capacity", 3},
-            {"state", "announced"}, {"ticket_types", nlohmann::json::array({kind})}});
+            {"state", "announced"}, {"ticket_types", nlohmann::json::array({ticket_type})}});
     fmt::print("an event this evening has three seats left: {}\n", show["path"].get<std::string>());
 }
 

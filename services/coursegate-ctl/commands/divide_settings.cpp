@@ -1,7 +1,9 @@
-// divide: writes one daemon's part of the settings to a file. systemd runs this as root before each start of
+// split-settings: writes one daemon's part of the settings to a file. systemd runs this as root before each start of
 // the daemon, and then starts the daemon under its own user with that file as its environment (decision 42).
 //
 // A crash leaves the old file or the new one, and systemd starts no daemon after a failure here.
+//
+// should-start: tells systemd to skip the daemon of a disabled module.
 #include "commands/divide_settings.hpp"
 
 #include "clients/settings_store.hpp"

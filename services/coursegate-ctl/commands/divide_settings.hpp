@@ -7,7 +7,7 @@
 
 namespace coursegate::ctl {
 
-// The environment that `daemon` starts with, out of `all` settings. `daemon` may be "keep-queues", too. A
+// The environment that `instance` starts with, out of `all` settings. `instance` may be "keep-queues", too. A
 // secret that NAME_FILE names is read here and returned as NAME, so the daemon's user needs no right to the
 // file. Throws base::bad_configuration if such a file can't be read, or if NAME is set as well; runtime_error
 // if the daemon's --help fails.

@@ -104,7 +104,7 @@ struct diagnostics : diagnosis
 };
 
 // "a is" or "a, b are"
-std::string subject(const std::vector<std::string>& names)
+std::string list_with_verb(const std::vector<std::string>& names)
 {
     return short_list(names) + (names.size() == 1 ? " is" : " are");
 }
@@ -239,7 +239,7 @@ void check_database(diagnostics& checks, const db::settings& login)
     const auto server = read_server_state(owner);
     if (server.version < 150000)
         checks.add({"PostgreSQL 15 or later is required", "pg_upgradecluster", "versionsdiffer"});
-    if (server.connections * 10 > server.max_connections * 9)
+    if (server.connections * 10 > server.max_connections * 9) // over 90 % are in use
         checks.add(
             {fmt::format("{} of {} connections are in use", server.connections, server.max_connections),
                 "run fewer instances or increase max_connections", "databaseconnectionshigh"});
@@ -262,11 +262,11 @@ void check_broker_exposure(diagnostics& checks)
     if (!has_systemd_units() || !is_broker_local(checks.all))
         return;
     constexpr int dedicated_broker_code = 3, shared_broker_code = 4;
-    const auto open = run_program({"bash", daemon_path("restrict-broker"), "--check"});
-    const auto exposed = "it listens beyond loopback, on the ports " + open.output;
-    if (open.code == dedicated_broker_code) // setup also deletes guest
+    const auto check = run_program({"bash", daemon_path("restrict-broker"), "--check"});
+    const auto exposed = "it listens beyond loopback, on the ports " + check.output;
+    if (check.code == dedicated_broker_code) // setup also deletes guest
         return checks.add({exposed, "coursegate-ctl setup --yes", "settingsmissing"});
-    if (open.code == shared_broker_code)
+    if (check.code == shared_broker_code)
         checks.add({.message = exposed,
             .fix = "block them in the firewall; setup leaves a shared or customised broker alone",
             .page = "settingsmissing",
@@ -285,8 +285,8 @@ void check_broker(diagnostics& checks, const amqp::settings& broker)
     amqp::inspector inspector{broker};
     // An upgrade creates the queues and the permissions of its version.
     if (const auto missing = amqp::topology_guard(broker, topology).find_missing(); !missing.empty())
-        checks.add({subject(missing) + " missing", "coursegate-ctl migrate", "unroutedevents", {"upgrade"},
-            {"broker"}});
+        checks.add({list_with_verb(missing) + " missing", "coursegate-ctl migrate", "unroutedevents",
+            {"upgrade"}, {"broker"}});
     if (const auto leftover = leftover_queues(broker); !leftover.empty())
         checks.add({fmt::format(
                         "{} queues of disabled modules remain, such as {}", leftover.size(), leftover.back()),
@@ -361,7 +361,7 @@ struct instance_state
 {
     std::string name; // "stepik-sync-2"
     bool is_responding = false;
-    std::string metrics{};          // they name causes, and /ready names only effects
+    std::string metrics{};          // the text of /metrics, which shows why /ready fails
     std::string not_ready_reason{}; // empty if it is ready
 };
 
@@ -373,7 +373,7 @@ std::vector<instance_state> probe_instances(const setting_values& all)
         const auto url = admin_url(all, name);
         if (url.empty())
             continue;
-        auto& state = out.emplace_back(instance_state{name, true});
+        auto& state = out.emplace_back(instance_state{.name = name, .is_responding = true});
         json_api admin{url, {}, {}, request_timeout};
         try {
             state.metrics = admin.get_text("/metrics");
@@ -397,7 +397,8 @@ std::vector<std::string> names_where(
     return out;
 }
 
-// RabbitMQ tells only the connections that publish, and the daemons publish a probe every twenty seconds.
+// RabbitMQ reports a memory or disk alarm only to connections that publish. The daemons publish a probe every twenty
+// seconds, so their metrics show it.
 void check_broker_alarm(diagnostics& checks, const std::vector<instance_state>& instances)
 {
     for (const auto& instance : instances)
@@ -454,15 +455,15 @@ void check_daemons(diagnostics& checks, const std::vector<instance_state>& insta
         deployment_form::kubernetes) // a pod that waits to start has no address
         needs.insert({"database", "broker"});
     if (!silent.empty())
-        checks.add(
-            {subject(silent) + " not responding", restart_command(silent), "daemondown", needs, stopped});
+        checks.add({list_with_verb(silent) + " not responding", restart_command(silent), "daemondown", needs,
+            stopped});
 
     const auto outdated = names_where(instances, [](const auto& instance) {
         const auto version = version_from_metrics(instance.metrics);
         return !version.empty() && version != COURSEGATE_VERSION;
     });
     if (!outdated.empty())
-        checks.add({subject(outdated) + " running a different version", restart_command(outdated),
+        checks.add({list_with_verb(outdated) + " running a different version", restart_command(outdated),
             "versionsdiffer", {"upgrade"}});
     else if (const auto stale = names_where(
                  instances, [](const auto& instance) { return has_module_mismatch(instance.metrics); });
@@ -548,7 +549,7 @@ void check_backups(diagnostics& checks, const std::vector<faults::fault>& proble
                 .is_warning = true});
 }
 
-// A course whose students may lack videos is not in order, even if only its author can help.
+// Reports problems that may leave students without videos, even if only the course's author can fix them.
 void add_author_findings(
     diagnostics& checks, const system_state& state, const faults::course_readiness& course)
 {

@@ -45,8 +45,8 @@ int run_dump(runtime::environment& env, const std::vector<std::string>& argv)
     std::int64_t rows = 0;
     {
         progress line;
-        rows = write_dump(
-            session, std::cout, [&](std::int64_t count) { line.show(format_entry_count(count), 0, 0); });
+        rows = write_dump(session, std::cout,
+            [&](std::int64_t count) { line.show(format_entry_count(count), /*completed=*/0, /*all=*/0); });
     }
     fmt::print(stderr, "{}\n", format_entry_count(rows));
     return 0;
@@ -67,10 +67,10 @@ int run_load(runtime::environment& env, const std::vector<std::string>& argv)
     env.throw_if_errors();
     require_migration_rights(env); // `migrate` follows, and must not fail after the data is replaced
     require_no_leftover_work(broker);
-    load_options order;
-    order.replaces = args.has("--replace");
-    order.is_dry_run = args.has("--dry-run");
-    order.open = [&]() -> std::unique_ptr<std::istream> {
+    load_options options;
+    options.replaces = args.has("--replace");
+    options.is_dry_run = args.has("--dry-run");
+    options.open = [&]() -> std::unique_ptr<std::istream> {
         auto file = std::make_unique<std::ifstream>(path, std::ios::binary);
         if (!*file)
             throw std::runtime_error(fmt::format("could not read {}: {}", path, std::strerror(errno)));
@@ -79,13 +79,15 @@ int run_load(runtime::environment& env, const std::vector<std::string>& argv)
     std::int64_t rows = 0;
     {
         progress line;
-        order.on_progress = [&](std::int64_t count) { line.show(format_entry_count(count), 0, 0); };
+        options.on_progress = [&](std::int64_t count) {
+            line.show(format_entry_count(count), /*completed=*/0, /*all=*/0);
+        };
         db::session session{owner};
-        rows = load_dump(session, base::keyring{key}, order);
+        rows = load_dump(session, base::keyring{key}, options);
     }
     fmt::print("{} {}\n", format_entry_count(rows),
-        order.is_dry_run ? "would be loaded; nothing was changed" : "loaded");
-    return order.is_dry_run ? 0 : run_migrate(env, {});
+        options.is_dry_run ? "would be loaded; nothing was changed" : "loaded");
+    return options.is_dry_run ? 0 : run_migrate(env, {});
 }
 
 } // namespace coursegate::ctl

@@ -49,7 +49,7 @@ int run_admin(runtime::environment& env, const std::vector<std::string>& argv)
         gateway.post("/v1/users", {{"email", email}, {"dry_run", true}});
         // The account does not exist yet, so another one shows whether this token may assign roles.
         if (const auto others = gateway.get("/v1/users?limit=1")["users"]; !others.empty())
-            assign_admin_role(gateway, others[0]["id"].get<std::string>(), true);
+            assign_admin_role(gateway, others[0]["id"].get<std::string>(), /*is_dry_run=*/true);
     }
     else {
         const auto& user = is_new ? gateway.post("/v1/users", {{"email", email}}) : users[0];

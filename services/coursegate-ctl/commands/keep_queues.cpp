@@ -84,7 +84,7 @@ int run_keep_queues(runtime::environment& env, const std::vector<std::string>& a
     runtime::read_modules(env);
     env.throw_if_errors();
     const auto configured = slices::enabled_modules();
-    // There is nothing to finish. A handler is needed because process 1 of a container ignores these signals
+    // No work needs finishing on exit. A handler is needed because process 1 of a container ignores these signals
     // by default.
     for (const int number : {SIGTERM, SIGINT})
         std::signal(number, [](int) { ::_exit(0); });

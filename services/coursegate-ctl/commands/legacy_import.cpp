@@ -206,7 +206,7 @@ void import_videos(
     const auto path = "/v1/courses/" + base::percent_encode(course) + "/media";
     const auto plan = gateway.post(path, {{"rows", rows}, {"dry_run", true}});
     auto added = nlohmann::json::array();
-    // lessons with a new video: an old second part does not belong to it
+    // Lessons that already have a different video. The dump's other parts would not fit it, and are skipped.
     std::set<nlohmann::json> with_other_video;
     for (const auto& r : plan["rows"])
         if (enum_field<media_outcome>(r, "outcome") == media_outcome::changed)
@@ -265,7 +265,8 @@ int run_legacy_import(runtime::environment& env, const std::vector<std::string>&
             "the dump limits the access of some users: specify their Stepik course ID with --course");
 
     json_api gateway{url, token, find_author(json_api{url, token}, args.value("--as"))};
-    user_import_options options{std::nullopt, args.has("--verified-ids"), should_apply};
+    user_import_options options{
+        .course_id = std::nullopt, .trusts_ids = args.has("--verified-ids"), .should_apply = should_apply};
     if (args.has("--course"))
         options.course_id =
             gateway.get("/v1/courses/" + base::percent_encode(args.value("--course")))["course_id"]

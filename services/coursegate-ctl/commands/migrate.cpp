@@ -45,7 +45,8 @@ namespace {
 // A quorum queue killed with its broker within about a second of its declaration loses confirmed messages.
 constexpr auto delay_after_declaration = std::chrono::seconds(3);
 
-// An older daemon would go on granting lessons without recording their unlocks, and ours would revoke those.
+// An existing installation gets migration 0008 only while its daemons are stopped: an older daemon would go on granting
+// lessons without recording their unlocks, and this version would revoke those grants.
 void require_stopped_daemons(db::session& owner, const migration_plan& plan)
 {
     const auto is_pending = [&](const char* name) { return std::ranges::count(plan.pending, name) > 0; };

@@ -28,7 +28,7 @@ amqp::topology disabled_topology()
 bool is_work_event(const std::string& routing_key)
 {
     return std::ranges::any_of(slices::all(),
-        [&](const slices::slice& slice) { return std::ranges::count(slice.works, routing_key) > 0; });
+        [&](const slices::slice& slice) { return std::ranges::count(slice.work_items, routing_key) > 0; });
 }
 
 } // namespace

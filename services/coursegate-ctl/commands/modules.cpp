@@ -70,8 +70,8 @@ int change_modules(const slices::module_set& added, const slices::module_set& re
             "coursegate-ctl migrate, and restart all daemons: see docs/operations/modules.md.",
             setting));
 
-    if (!added.empty() ||
-        !removed.empty()) // a restore ends with `repair`, also for an older version's backup
+    // `repair` skips this check, because it also ends the restore of an older version's backup.
+    if (!added.empty() || !removed.empty())
         require_upgraded(all);
     generate_missing_settings(all, settings_by_daemon());
     require_valid_settings(all);
@@ -147,9 +147,9 @@ int run_modules(runtime::environment&, const std::vector<std::string>& argv)
     const auto& verb = argv.front();
     const auto named = parse_module_names(fmt::to_string(fmt::join(argv.begin() + 1, argv.end(), " ")));
     if (verb == "enable" && !named.empty())
-        return change_modules(named, {});
+        return change_modules(named, /*removed=*/{});
     if (verb == "disable" && !named.empty())
-        return change_modules({}, named);
+        return change_modules(/*added=*/{}, named);
     if (verb == "repair" && named.empty())
         return change_modules({}, {});
     throw usage_error("expected enable NAME, disable NAME or repair");

@@ -36,7 +36,7 @@ namespace {
 const std::vector<std::string> operators_settings{"MIGRATE_DATABASE_URL", "AMQP_URL", "GATEWAY_URL",
     "GATEWAY_TOKEN", "INSTANCES_STEPIK_SYNC", "INSTANCES_BOOMSTREAM_GRANT"};
 
-// A command needs each list several times, and each time would start the daemon.
+// Cached, because reading a daemon's list of settings runs it with --help.
 const std::vector<std::string>& cached_declared_settings(const std::string& daemon)
 {
     static std::map<std::string, std::vector<std::string>> lists;
@@ -271,7 +271,9 @@ void apply_installation_settings(setting_values& all)
         fit_to_servers(all);
         // An older version would give the broker's users its own, older permissions.
         db::session owner{owner_settings(all)};
-        require_current_version({{}, {}, db::compare_migrations(owner, slices::migrations()).newer_version});
+        require_current_version({.pending = {},
+            .removed_modules = {},
+            .newer_version = db::compare_migrations(owner, slices::migrations()).newer_version});
     }
     auto interim = all;
     if (auto before = read_settings_file(); before.contains("MIGRATE_DATABASE_URL"))

@@ -79,7 +79,7 @@ void require_restartable_daemons(const setting_values& all)
     require_daemon_logins(all, "AMQP_URL");
 }
 
-// A later rejection would leave the servers with passwords that nobody has.
+// Runs all checks up front: a failure halfway would leave the servers with new passwords that were never saved.
 void require_rotatable_logins(const setting_values& all, bool makes_roles, bool makes_broker_users)
 {
     require_migratable(all);
@@ -98,19 +98,19 @@ void wait_for_reencryption(db::session& owner, const std::string& list)
 {
     progress line;
     auto before = count_encrypted_secrets(owner, list);
-    auto moved_at = std::chrono::steady_clock::now();
+    auto progressed_at = std::chrono::steady_clock::now();
     while (before.with_old_key > 0) {
         line.show("secrets re-encrypted", before.all - before.with_old_key, before.all);
         std::this_thread::sleep_for(std::chrono::milliseconds(500));
-        const auto now = count_encrypted_secrets(owner, list);
-        if (now.with_old_key != before.with_old_key)
-            moved_at = std::chrono::steady_clock::now();
-        else if (std::chrono::steady_clock::now() - moved_at > stall_timeout)
+        const auto counts = count_encrypted_secrets(owner, list);
+        if (counts.with_old_key != before.with_old_key)
+            progressed_at = std::chrono::steady_clock::now();
+        else if (std::chrono::steady_clock::now() - progressed_at > stall_timeout)
             throw std::runtime_error(fmt::format(
                 "{} secrets are still encrypted with an old key; check that all daemons are running with these "
                 "settings, then run this command again",
-                now.with_old_key));
-        before = now;
+                counts.with_old_key));
+        before = counts;
     }
 }
 
@@ -177,10 +177,10 @@ int run_rotate_keys(runtime::environment& env, const std::vector<std::string>& a
     auto list = settings.at("SECRET_KEY");
     auto new_key = settings.contains(new_key_setting) ? settings.at(new_key_setting) : std::string();
     require_matching_key(session, list);
-    require_database_rights(owner, {}, {});
+    require_database_rights(owner, /*schemas=*/{}, /*roles=*/{});
     require_restartable_daemons(settings);
     if (args.has("--dry-run")) {
-        back_up_new_key(true);
+        back_up_new_key(/*is_dry_run=*/true);
         const auto all = count_encrypted_secrets(session, list).all;
         if (args.has("--json"))
             fmt::print("{}\n", nlohmann::json{{"dry_run", true}, {"secrets", all}}.dump());
@@ -196,26 +196,26 @@ int run_rotate_keys(runtime::environment& env, const std::vector<std::string>& a
         new_key = base::to_base64(base::random_bytes(32));
         list += "," + new_key;
         update_settings_file({{"SECRET_KEY", list}, {new_key_setting, new_key}});
-        if (!try_restart_daemons(args, false))
+        if (!try_restart_daemons(args, /*is_done=*/false))
             return 0;
     }
     else if (has_systemd_units()) { // the last run may have stopped just before the restart
         restart_daemons();
     }
     if (!list.starts_with(new_key)) {
-        back_up_new_key(false);
+        back_up_new_key(/*is_dry_run=*/false);
         auto other_keys = "," + list + ","; // a restore may have added another key meanwhile
         other_keys.erase(other_keys.find("," + new_key + ","), new_key.size() + 1);
         list = new_key + other_keys.substr(0, other_keys.size() - 1);
         update_settings_file({{"SECRET_KEY", list}});
-        if (!try_restart_daemons(args, false))
+        if (!try_restart_daemons(args, /*is_done=*/false))
             return 0;
     }
     wait_for_reencryption(session, list);
     update_settings_file({{"SECRET_KEY", new_key}, {new_key_setting, ""}});
     if (!args.has("--json"))
         fmt::print("the old key is no longer in use and was removed from {}\n", settings_path());
-    try_restart_daemons(args, true);
+    try_restart_daemons(args, /*is_done=*/true);
     return 0;
 }
 
@@ -247,8 +247,8 @@ int run_rotate_logins(runtime::environment& env, const std::vector<std::string>&
         if (name.starts_with("AMQP_URL_") && !makes_broker_users)
             continue;
         if (name.starts_with("DATABASE_URL_") || name.starts_with("AMQP_URL_")) {
-            if (const auto now = parse_login(base::secret{value}); now.has_value())
-                new_settings[name] = url_with_login(value, now->user, generate_password());
+            if (const auto current = parse_login(base::secret{value}); current.has_value())
+                new_settings[name] = url_with_login(value, current->user, generate_password());
         }
         else if (name.starts_with("GATEWAY_TOKEN_"))
             new_settings[name] = generate_password();
@@ -278,7 +278,7 @@ int run_rotate_logins(runtime::environment& env, const std::vector<std::string>&
         fmt::print(
             "{} logins and tokens rotated; update your API clients with the new ADMIN_API_TOKEN from {}\n",
             new_settings.size(), settings_path());
-    try_restart_daemons(args, true);
+    try_restart_daemons(args, /*is_done=*/true);
     return 0;
 }
 

@@ -108,7 +108,7 @@ int run_scale(runtime::environment&, const std::vector<std::string>& argv)
     enable_configured_modules(all);
     const int before = instance_count(all, daemon);
     all[instances_setting(daemon)] = words[1];
-    if (instance_count(all, daemon) > before) // fewer instances are the way out of a shortage
+    if (instance_count(all, daemon) > before) // scaling down is allowed even during a shortage
         require_connections(all);
     if (args.has("--dry-run")) {
         fmt::print("the number of {} instances can be set to {}\n", daemon, words[1]);

@@ -31,7 +31,8 @@ bool can_log_in(const setting_values& all, const std::string& setting)
     }
 }
 
-// A working login shows that the operator creates them, so one that fails must not cost the isolation.
+// Replaces the daemons' generated logins by the owner's. If any daemon's own login works, the operator manages them,
+// so all stay separate.
 void share_unless_any_works(setting_values& all, const login_settings& server,
     const std::function<bool(const std::string&)>& can_log_in)
 {
@@ -57,7 +58,7 @@ bool can_create_database_logins(const setting_values& all)
     return !require_own_sessions(owner) && read_allowance(owner).can_create_roles;
 }
 
-// A user that somebody has confined to a virtual host is a tenant, even on this machine.
+// A virtual host other than "/" means a shared broker, whose users we must not manage even on this machine.
 bool can_create_broker_logins(const setting_values& all)
 {
     return is_broker_local(all) &&

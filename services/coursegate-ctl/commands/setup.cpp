@@ -217,13 +217,13 @@ bool is_responding(json_api& gateway)
     }
 }
 
-// People and courses go through web-gateway and its rules. Uses the gateway that runs here, or starts a
-// temporary one.
+// Users and courses are created through web-gateway's API. Returns a temporary gateway, or nullptr if one already
+// runs here.
 std::unique_ptr<temporary_daemon> ensure_gateway_running(
-    json_api& gateway, const setting_values& all, bool runs)
+    json_api& gateway, const setting_values& all, bool were_restarted)
 {
     const auto startup_deadline = std::chrono::steady_clock::now() + startup_timeout;
-    while (runs && !is_responding(gateway) && std::chrono::steady_clock::now() < startup_deadline)
+    while (were_restarted && !is_responding(gateway) && std::chrono::steady_clock::now() < startup_deadline)
         std::this_thread::sleep_for(std::chrono::milliseconds(100));
     if (is_responding(gateway))
         return nullptr;
@@ -337,10 +337,10 @@ int run_setup(runtime::environment&, const std::vector<std::string>& argv)
     apply_installation_settings(all);
     restrict_broker(all);
     // Apply these settings before any account is created.
-    const bool runs = are_daemons_started() && restart_daemons();
+    const bool were_restarted = are_daemons_started() && restart_daemons();
 
     json_api gateway{all.at("GATEWAY_URL"), base::secret{all.at("GATEWAY_TOKEN")}};
-    const auto temporary_gateway = ensure_gateway_running(gateway, all, runs);
+    const auto temporary_gateway = ensure_gateway_running(gateway, all, were_restarted);
     if (args.has("--course"))
         connect_course(gateway, args.value("--course"), environment_settings());
     else if (is_interactive)
@@ -351,8 +351,8 @@ int run_setup(runtime::environment&, const std::vector<std::string>& argv)
     }
     if (has_systemd_units()) {
         run_program({"systemctl", "enable", "-q", "coursegate.target"});
-        fmt::print("{}", runs ? "\nThe daemons were restarted with these settings\n"
-                              : "\nNext step: systemctl start coursegate.target\n");
+        fmt::print("{}", were_restarted ? "\nThe daemons were restarted with these settings\n"
+                                        : "\nNext step: systemctl start coursegate.target\n");
     }
     return 0;
 }

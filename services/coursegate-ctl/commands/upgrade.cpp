@@ -175,7 +175,7 @@ int run_upgrade(runtime::environment& env, const std::vector<std::string>& argv)
     warn_of_removed_settings(environment_settings()); // with those of the file
     require_own_sessions(owner);
     const auto plan = [&] {
-        db::session session{owner}; // closed before the next step needs its place
+        db::session session{owner}; // closed at once, because the server may allow few connections
         return plan_migration(session, broker);
     }();
     const bool is_rollback = !plan.newer_version.empty();

@@ -11,8 +11,8 @@
 namespace coursegate::ctl {
 
 // `values` with each daemon's logins, token and ports, and with the settings of coursegate-ctl. Tokens are
-// derived from TOKEN_SECRET. Given values stay, but HOST applies to web-gateway only. `declared_by_daemon`: the names that
-// each enabled daemon reads.
+// derived from TOKEN_SECRET. Given values stay, but HOST applies to web-gateway only. `declared_by_daemon`: the
+// names that each enabled daemon reads.
 setting_values derive_container_settings(
     setting_values values, const std::map<std::string, std::vector<std::string>>& declared_by_daemon);
 

@@ -21,7 +21,7 @@ deployment_form deployment_form_of(const setting_values& all);
 // Whether PostgreSQL is the one that the package or Compose has installed. `backup` needs its files.
 bool has_own_database(const setting_values& all);
 
-// Advice that is not such a command is kept.
+// Rewrites a command of the package for this deployment. Any other advice is returned unchanged.
 std::string advice_for_deployment(const setting_values& all, const std::string& advice);
 
 } // namespace coursegate::ctl

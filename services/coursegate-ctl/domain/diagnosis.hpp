@@ -58,7 +58,7 @@ private:
     components broken_;
 };
 
-// What can explain a problem of Health that has this page in the runbook.
+// The components whose failure would explain a problem that the Health page links to this runbook page.
 components causes_of_problem(const std::string& page);
 
 // "a, b, c and 4 more"

@@ -17,8 +17,6 @@ constexpr int first_admin_port = 9201;
 constexpr int first_inner_port = 9301;
 constexpr std::size_t password_bytes = 24;
 
-// Only letters and digits, so it never needs quoting.
-
 // A port that no daemon has yet. A port once given stays with its daemon.
 std::string next_unassigned_port(const setting_values& all, const std::string& name, int first)
 {

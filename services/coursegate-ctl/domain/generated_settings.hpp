@@ -33,8 +33,8 @@ struct servers
     std::string broker = "127.0.0.1";
 };
 
-// Adds what is missing in `all` and changes nothing that is there. `declared_by_daemon`: the names that each daemon reads. Returns the
-// names that are new. Where daemons share the owner's login, new daemons share it, too.
+// Adds the settings that `all` lacks, and returns their names. `declared_by_daemon`: the names that each daemon reads.
+// Where daemons share the owner's login, new daemons share it, too.
 std::vector<std::string> generate_missing_settings(setting_values& all,
     const std::map<std::string, std::vector<std::string>>& declared_by_daemon,
     const servers& server_urls = {});

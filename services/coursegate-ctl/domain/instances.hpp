@@ -9,7 +9,7 @@
 
 namespace coursegate::ctl {
 
-// These daemons get their work only from queues, so no requests must be routed to their instances.
+// These daemons get their work only from queues, so their instances need no load balancer.
 inline const std::vector<std::string> scalable_daemons{"stepik-sync", "boomstream-grant"};
 
 std::string instances_setting(const std::string& daemon);

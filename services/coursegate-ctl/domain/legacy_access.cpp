@@ -24,7 +24,7 @@ legacy_access legacy_access_of(
     if (last.empty())
         return {"", "no password is active"};
     if (last < today)
-        return {last < "2000" ? "" : last, "expired on " + last}; // an expiry here cannot be that early
+        return {last < "2000" ? "" : last, "expired on " + last}; // Coursegate stores no expiry before 2000
     return {last, ""};
 }
 

@@ -9,8 +9,8 @@ namespace coursegate::ctl {
 namespace {
 
 constexpr db::statement read_server{"ctl.read_server", R"(
-    select current_setting('server_version_num')::int as version, current_setting('max_connections')::int as most,
-      (select sum(numbackends) from pg_stat_database)::int as connections, -- pg_stat_activity hides what others are
+    select current_setting('server_version_num')::int as version, current_setting('max_connections')::int as max_connections,
+      (select sum(numbackends) from pg_stat_database)::int as connections, -- pg_stat_activity is restricted
       extract(epoch from clock_timestamp())::float8 as clock)"};
 
 // Excludes blockers that are themselves waiting for a lock.
@@ -21,6 +21,7 @@ constexpr db::statement read_locks{"ctl.read_locks", R"(
       and not exists (select from pg_locks o where o.pid = h.pid and not o.granted)
     group by h.pid, h.application_name)"};
 
+// Returns a row if there are current heartbeats and none is from keep-queues. Without any, bool_and() is null.
 constexpr db::statement find_silent_keeper{"ctl.find_silent_keeper",
     "select from accounts.v_heartbeats where is_current having bool_and(process <> 'keep-queues')"};
 
@@ -59,7 +60,7 @@ server_state read_server_state(db::session& owner)
         server_state out;
         out.version = db::get<int>(row, "version");
         out.connections = db::get<int>(row, "connections");
-        out.max_connections = db::get<int>(row, "most");
+        out.max_connections = db::get<int>(row, "max_connections");
         const std::chrono::duration<double> after = base::now().time_since_epoch();
         const auto server_time = db::get<double>(row, "clock"); // a slow response is not clock drift
         out.clock_ahead = server_time - std::max(before.count(), std::min(server_time, after.count()));

@@ -13,7 +13,7 @@ struct server_state
     int version = 0; // 150010 is 15.10
     int connections = 0;
     int max_connections = 0;
-    double clock_ahead = 0;         // of ours, in seconds
+    double clock_ahead = 0;         // seconds by which the server's clock is ahead of this host's
     std::vector<std::string> locks; // "psql (PID 4711) is blocking 3 other sessions"
 };
 

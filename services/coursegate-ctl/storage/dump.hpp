@@ -21,7 +21,7 @@
 
 namespace coursegate::ctl {
 
-using progress_callback = std::function<void(std::int64_t)>; // the progress callback
+using progress_callback = std::function<void(std::int64_t)>; // receives the number of rows so far
 
 // Writes a consistent snapshot of the database, whatever the daemons write meanwhile. Needs little memory.
 // Returns the number of rows. Throws db::unavailable, and runtime_error if writing to `out` fails; the last
@@ -42,6 +42,6 @@ struct load_options
 //
 // Throws runtime_error with the reason: a damaged file, a dump with other migrations, a module or key that is
 // missing here, daemons that are connected, or a database that already has people.
-std::int64_t load_dump(db::session& owner, const base::keyring& keys, const load_options& order);
+std::int64_t load_dump(db::session& owner, const base::keyring& keys, const load_options& options);
 
 } // namespace coursegate::ctl

@@ -22,9 +22,9 @@ namespace coursegate::ctl {
 namespace {
 
 constexpr std::size_t max_batch_bytes = 1 << 20;
-constexpr std::int64_t max_skipped_xids = 1'000'000; // a few seconds
+constexpr std::int64_t max_skipped_xids = 1'000'000; // spending this many takes a few seconds
 
-// Daemons that share the owner's login are known by their names, $1.
+// Sessions of other logins, and of daemons that share the owner's login, which are recognized by their names, $1.
 constexpr db::statement select_other_sessions{"ctl.select_other_sessions", R"(
     select coalesce(string_agg(distinct usename, ', '), '') as names from pg_stat_activity
     where datname = current_database() and (usename <> current_user or application_name = any ($1::text[])))"};
@@ -33,9 +33,9 @@ constexpr db::statement count_people{"ctl.count_people",
     db::plan_each_call};
 
 constexpr db::statement select_references{"ctl.select_references", R"(
-    select coalesce(string_agg(format('alter table %s drop constraint %I;', conrelid::regclass, conname), ' '), '') as gone,
+    select coalesce(string_agg(format('alter table %s drop constraint %I;', conrelid::regclass, conname), ' '), '') as drop_sql,
       coalesce(string_agg(format('alter table %s add constraint %I %s;', conrelid::regclass, conname,
-        pg_get_constraintdef(oid)), ' '), '') as back
+        pg_get_constraintdef(oid)), ' '), '') as add_sql
     from pg_constraint where contype = 'f' and connamespace::regnamespace::text = any ($1))"};
 
 constexpr db::statement select_xid_columns{"ctl.select_xid_columns", R"(
@@ -188,7 +188,7 @@ std::int64_t fill_tables(db::transaction& tx, dump_reader& file, const progress_
     // Drop foreign keys, because rows come table by table and not in the order of their references. Disable
     // triggers, because they already ran when the rows were first written.
     const auto references = tx.exec(select_references, schemas)[0];
-    std::string before = db::get<std::string>(references, "gone"), after, all;
+    std::string before = db::get<std::string>(references, "drop_sql"), after, all;
     for (const auto& table : tables)
         if (!table.is_sequence) {
             before += fmt::format("alter table {} disable trigger user;", table.name);
@@ -205,7 +205,7 @@ std::int64_t fill_tables(db::transaction& tx, dump_reader& file, const progress_
     }
     rows.flush();
     advance_transaction_ids(tx, schemas);
-    tx.exec_script(after + db::get<std::string>(references, "back"));
+    tx.exec_script(after + db::get<std::string>(references, "add_sql"));
     return count;
 }
 
@@ -217,10 +217,10 @@ struct dry_run_rollback
 
 } // namespace
 
-std::int64_t load_dump(db::session& owner, const base::keyring& keys, const load_options& order)
+std::int64_t load_dump(db::session& owner, const base::keyring& keys, const load_options& options)
 try {
     return owner.transact([&](db::transaction& tx) {
-        const auto in = order.open();
+        const auto in = options.open();
         dump_reader file(*in);
         const auto head = nlohmann::json::parse(file.line().value_or(""), nullptr, false);
         if (!head.is_object() || head.value("coursegate_dump", 0) != 1)
@@ -229,20 +229,20 @@ try {
         const auto migrations = migrations_applied_in_dump(head);
         require_dump_keys(keys, head);
         const auto existing_schemas = migrated_schemas(tx);
-        require_unused_database(tx, existing_schemas, order.replaces);
+        require_unused_database(tx, existing_schemas, options.replaces);
         for (const auto& schema : existing_schemas)
             tx.exec_script(fmt::format("drop schema {} cascade", schema));
         db::migrate(tx, migrations);
-        const auto rows = fill_tables(tx, file, order.on_progress);
-        if (order.is_dry_run) {
+        const auto rows = fill_tables(tx, file, options.on_progress);
+        if (options.is_dry_run) {
             db::migrate(tx, slices::migrations()); // the rows of an earlier version must survive this, too
             throw dry_run_rollback{rows};
         }
         return rows;
     });
 }
-catch (const dry_run_rollback& all) {
-    return all.rows;
+catch (const dry_run_rollback& rollback) {
+    return rollback.rows;
 }
 
 } // namespace coursegate::ctl

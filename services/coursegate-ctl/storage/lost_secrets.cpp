@@ -26,7 +26,7 @@ constexpr db::statement insert_audit_row{"ctl.insert_audit_row", R"(
     insert into accounts.audit_log (actor, action, target, reason, request_id)
     values ('coursegate-ctl', 'secrets.discard', 'site', 'SECRET_KEY was lost', gen_random_uuid()::text))"};
 
-// A table, and the query for its lines.
+// Each query lists the secrets to enter again, and runs only if the table beside it exists.
 constexpr std::pair<const char*, const char*> missing_secret_queries[]{
     {"accounts.second_factors", R"(
         select format('second factor of %s: coursegate-ctl reset-2fa %s --reason "lost key"', email, user_id) as line

@@ -43,7 +43,7 @@ struct course_state
 
 struct system_state
 {
-    // To Boomstream, by an operator: since when, by whom and why; empty: not paused.
+    // Since when, by whom and why writes to Boomstream are paused; empty: they are not.
     std::string writes_paused;
     std::vector<grant_count> grants;
     std::vector<outbox_state> outboxes;

@@ -22,7 +22,7 @@ constexpr db::statement select_connected_daemons{"ctl.select_connected_daemons",
     select distinct application_name from pg_stat_activity
     where datname = current_database() and application_name = any ($1::text[]) order by 1)"};
 
-// The comment is slices::record_completed_migration()'s.
+// slices::record_completed_migration() stores the version as the comment on the schema `accounts`.
 constexpr db::statement select_migrated_version{"ctl.select_migrated_version",
     "select split_part(coalesce(obj_description(to_regnamespace('accounts'), 'pg_namespace'), ''), ' ', 1) as version"};
 

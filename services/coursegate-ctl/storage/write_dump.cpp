@@ -22,9 +22,9 @@ constexpr db::statement read_large_rows{
 std::string build_dump_header(db::transaction& tx, const std::vector<std::string>& schemas)
 {
     std::string keys, migrations;
-    for (const auto& [mark, ciphertext_count] :
-        slices::count_encrypted_by_key(tx)) // a version, then the key's id
-        keys += fmt::format("{}\"{}\"", keys.empty() ? "" : ",", base::to_base64(mark.substr(1)));
+    for (const auto& [key_prefix, ciphertext_count] :
+        slices::count_encrypted_by_key(tx)) // a prefix is a version byte, then the key's id
+        keys += fmt::format("{}\"{}\"", keys.empty() ? "" : ",", base::to_base64(key_prefix.substr(1)));
     for (const auto& schema : schemas) {
         const auto names = fmt::format(
             "select json_object_agg(name, sha256 order by name collate \"C\")::text as names from {}.schema_migrations"

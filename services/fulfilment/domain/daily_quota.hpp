@@ -1,4 +1,4 @@
-// How many units a buyer may still use today, and from which purchase.
+// How many units a buyer may still use today, and from which purchase. A unit is the right to one submission.
 //
 // A package gives N units a day while a purchase of it runs, and at most N times the purchase's days in
 // total. The day is the buyer's: it begins at midnight in the buyer's time zone, and has 23 or 25 hours when

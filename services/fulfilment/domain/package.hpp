@@ -65,7 +65,7 @@ inline constexpr std::size_t max_file_bytes = 5 * 1024 * 1024;
 // The catalogue text that the buyer of `package` sees for a larger file.
 std::string_view file_too_large_text(const package& package);
 
-// Validates and cleans the input against the package's rules. Throws `request_error` naming "address", "words",
+// Validates and cleans the input against the package's rules. Throws `request_error` naming "address", "comment",
 // "file", or an extra field by its name.
 submission validate_input(submission content, const package& package);
 

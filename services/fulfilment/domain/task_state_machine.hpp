@@ -4,7 +4,7 @@
 //   leased          waiting                  leased
 //   done            leased                   done
 //   attempt_failed  leased                   waiting
-//   abandoned        leased                   failed
+//   abandoned       leased                   failed
 //   requeued        failed                   waiting
 //   resumed         waiting, failed          leased
 //   cancelled       waiting, leased, failed  cancelled
@@ -60,7 +60,8 @@ inline bool has_ended(task_state state)
     return true;
 }
 
-// The retry delay after `failed_attempt_count` failed attempts: `first`, doubled with each further attempt, at most a day.
+// The retry delay after `failed_attempt_count` failed attempts: `first`, doubled with each further attempt, at most a
+// day.
 std::chrono::seconds retry_delay_after(int failed_attempt_count, std::chrono::seconds first);
 
 } // namespace coursegate::fulfilment

@@ -27,7 +27,7 @@ using texts::msg;
 
 constexpr std::size_t max_quote_length = 300; // characters of a result that a notification repeats
 
-constexpr db::statement select_locked{"fulfilment.select_locked", R"(
+constexpr db::statement select_task_for_update{"fulfilment.select_task_for_update", R"(
     select t.task_id, t.number, t.package_id, p.course_id, p.title, t.user_id, t.state, t.failed_attempt_count, p.max_attempts, p.retry_seconds,
       t.token, t.worker_id, t.is_started
     from fulfilment.tasks t join fulfilment.packages p using (package_id)
@@ -35,7 +35,7 @@ constexpr db::statement select_locked{"fulfilment.select_locked", R"(
 
 // A task that is cancelled without a lease ($7 is false) still gets a token, because the reason is stored
 // under the token.
-constexpr db::statement write_end{"fulfilment.write_end", R"(
+constexpr db::statement write_lease_end{"fulfilment.write_lease_end", R"(
     with changed as (
       update fulfilment.tasks set state = $2, failed_attempt_count = $3, available_at = now() + make_interval(secs => $4),
         ended_at = case when $2 <> 'waiting' then now() end, is_started = false,
@@ -66,11 +66,11 @@ events::notification_requested task_notification(const locked_task& task, const 
 }
 
 std::vector<events::envelope> lease_end_events(
-    const locked_task& task, const lease_end& ending, task_state now)
+    const locked_task& task, const lease_end& ending, task_state new_state)
 {
     std::vector<events::envelope> envelopes;
     const auto cause = site::cause_of(ending.by);
-    if (now == task_state::done) {
+    if (new_state == task_state::done) {
         task_completed event;
         event.task_id = task.task_id;
         event.number = task.number;
@@ -87,7 +87,7 @@ std::vector<events::envelope> lease_end_events(
             task_notification(task, ending, "done", msg("“{title}”: review complete"), text, "answer"),
             cause));
     }
-    else if (now == task_state::failed)
+    else if (new_state == task_state::failed)
         envelopes.push_back(events::wrap(service,
             task_notification(task, ending, "failed/" + std::to_string(task.token),
                 msg("“{title}”: review delayed"),
@@ -95,7 +95,7 @@ std::vector<events::envelope> lease_end_events(
                                        : msg("The course author will look into it. Reason: {reason}"),
                 "reason"),
             cause));
-    else if (now == task_state::cancelled && !ending.message.empty())
+    else if (new_state == task_state::cancelled && !ending.message.empty())
         envelopes.push_back(events::wrap(service,
             task_notification(task, ending, "cancelled", msg("“{title}”: submission cancelled"),
                 msg("Reason: {reason}. This submission does not count toward your daily limit."), "reason"),
@@ -107,7 +107,7 @@ std::vector<events::envelope> lease_end_events(
 
 std::optional<locked_task> lock_task(db::transaction& tx, const base::uuid& task_id)
 {
-    const auto found = tx.exec(select_locked, task_id);
+    const auto found = tx.exec(select_task_for_update, task_id);
     if (found.empty())
         return std::nullopt;
     const auto r = found[0];
@@ -129,21 +129,21 @@ task_trigger trigger_on_expiry(const locked_task& task)
 
 void end_lease(db::transaction& tx, const locked_task& task, const lease_end& ending)
 {
-    const auto now = next_state(task.state, ending.trigger).value();
+    const auto new_state = next_state(task.state, ending.trigger).value();
     const bool counts_as_attempt = ending.outcome == lease_outcome::failed ||
                                    (ending.outcome == lease_outcome::expired && task.is_started);
     const auto failed_attempt_count = task.failed_attempt_count + (counts_as_attempt ? 1 : 0);
-    const bool has_retry_delay = now == task_state::waiting && ending.outcome == lease_outcome::failed;
+    const bool has_retry_delay = new_state == task_state::waiting && ending.outcome == lease_outcome::failed;
     const auto delay_seconds =
         has_retry_delay
             ? retry_delay_after(failed_attempt_count, std::chrono::seconds(task.retry_seconds)).count()
             : 0;
-    tx.exec_deferred(write_end, task.task_id, now, failed_attempt_count, delay_seconds, ending.outcome,
-        ending.message, task.state == task_state::leased);
-    if (now == task_state::cancelled)
+    tx.exec_deferred(write_lease_end, task.task_id, new_state, failed_attempt_count, delay_seconds,
+        ending.outcome, ending.message, task.state == task_state::leased);
+    if (new_state == task_state::cancelled)
         tx.exec_deferred(delete_cancelled_file, task.task_id);
-    outbox::add_envelopes(tx, lease_end_events(task, ending, now));
-    if (now == task_state::waiting)
+    outbox::add_envelopes(tx, lease_end_events(task, ending, new_state));
+    if (new_state == task_state::waiting)
         wake_workers(tx);
 }
 

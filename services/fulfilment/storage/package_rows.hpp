@@ -9,7 +9,7 @@
 
 namespace coursegate::fulfilment {
 
-// Of a row with the columns of fulfilment.packages, and `fields` once more as `requested`.
+// `row` has the columns of fulfilment.packages.
 package read_package(const pqxx::row& row);
 
 } // namespace coursegate::fulfilment

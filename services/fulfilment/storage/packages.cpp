@@ -17,14 +17,14 @@ namespace coursegate::fulfilment {
 namespace {
 
 constexpr db::statement select_packages{"fulfilment.select_packages", R"(
-    select *, fields as asked from fulfilment.packages
+    select * from fulfilment.packages
     where $1::bigint[] is null or course_id = any ($1) order by title, package_id)"};
 
 constexpr db::statement select_package{
-    "fulfilment.select_package", "select *, fields as asked from fulfilment.packages where package_id = $1"};
+    "fulfilment.select_package", "select * from fulfilment.packages where package_id = $1"};
 
-constexpr db::statement lock_package{"fulfilment.lock_package",
-    "select *, fields as asked from fulfilment.packages where package_id = $1 for no key update"};
+constexpr db::statement lock_package{
+    "fulfilment.lock_package", "select * from fulfilment.packages where package_id = $1 for no key update"};
 
 constexpr db::statement select_course{
     "fulfilment.select_course", "select from catalog.v_course_titles where course_id = $1"};
@@ -37,6 +37,7 @@ constexpr db::statement count_packages{
 constexpr db::statement select_bought{"fulfilment.select_bought",
     "select from billing.v_bought_goods where item_id = $1 and (until is null or until > now()) limit 1"};
 
+// Returns a row if the package is offered for free, or somebody holds a free purchase of it.
 constexpr db::statement select_free_package{"fulfilment.select_free_package", R"(
     select from billing.v_item_offers join billing.v_offers using (product_id) where item_id = $1 and amount = 0
     union all select from billing.v_goods_sales join billing.v_bought_goods using (order_id, item_id)
@@ -110,7 +111,7 @@ package read_package(const pqxx::row& row)
     for (const auto& type_name : db::get<std::vector<std::string>>(row, "link_types"))
         if (const auto kind = parse_link_type(type_name))
             out.link_types.push_back(*kind);
-    for (const auto& f : nlohmann::json::parse(db::get<std::string>(row, "asked")))
+    for (const auto& f : nlohmann::json::parse(db::get<std::string>(row, "fields")))
         out.fields.push_back({f.at("name").get<std::string>(), f.at("required").get<bool>()});
     out.lease = std::chrono::seconds(db::get<int>(row, "lease_seconds"));
     out.retry_delay = std::chrono::seconds(db::get<int>(row, "retry_seconds"));

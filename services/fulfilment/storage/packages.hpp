@@ -27,9 +27,9 @@ std::vector<package> list_packages(db::transaction& tx, const site::staff_rights
 
 std::optional<package> find_package(db::transaction& tx, const base::uuid& package_id);
 
-// Creates or updates the package; idempotent. Throws `request_error` for: the errors of validate_input(); a course that the
-// staff member may not change or that is not connected; a change of course; fewer units a day than a buyer has bought
-// ("submissions_per_day").
+// Creates or updates the package; idempotent. Throws `request_error` for: the errors of validate_input(); a course that
+// the staff member may not change or that is not connected; a change of course; fewer units a day than a buyer has
+// bought ("submissions_per_day").
 package save_package(db::transaction& tx, const site::actor& by, const site::visitor& viewer, package draft);
 
 } // namespace coursegate::fulfilment

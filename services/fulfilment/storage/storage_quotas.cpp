@@ -11,8 +11,10 @@
 namespace coursegate::fulfilment {
 namespace {
 
-// octet_length() does not read a file. A course counts as an author too, because a course may have no author.
-constexpr db::statement select_stored{"fulfilment.select_stored", R"(
+// The bytes stored by the buyer $1, in the package $2, by its author, and in total. Files count only if $3 is true;
+// octet_length() does not read their content. `of_author` is at least the course's own total, because a course may have
+// no author.
+constexpr db::statement select_stored_bytes{"fulfilment.select_stored_bytes", R"(
     with stored as (
       select p.course_id, s.* from fulfilment.packages p join (
         select t.package_id, t.user_id, octet_length(f.content)::bigint as bytes
@@ -52,7 +54,7 @@ void check_storage_quota(db::transaction& tx, const storage_limits& limits, cons
     const base::uuid& package_id, bool counts_files, std::int64_t more_bytes)
 {
     using texts::msg;
-    const auto stored = tx.exec(select_stored, user_id, package_id, counts_files);
+    const auto stored = tx.exec(select_stored_bytes, user_id, package_id, counts_files);
     const auto check = [&](const char* column, std::int64_t limit, std::string_view text) {
         if (db::get<std::int64_t>(stored[0], column) + more_bytes <= limit * bytes_in_mb)
             return;
@@ -86,12 +88,12 @@ void recheck_storage_quota(db::transaction& tx, const storage_limits& limits, co
     const base::uuid& package_id)
 {
     tx.exec(lock_uploads);
-    check_storage_quota(tx, limits, user_id, package_id, true, 0);
+    check_storage_quota(tx, limits, user_id, package_id, /*counts_files=*/true, /*more_bytes=*/0);
 }
 
 storage_usage load_storage_usage(db::transaction& tx, const base::uuid& package_id)
 {
-    const auto stored = tx.exec(select_stored, base::uuid{}, package_id, true);
+    const auto stored = tx.exec(select_stored_bytes, base::uuid{}, package_id, true);
     return {db::get<std::int64_t>(stored[0], "of_package"), db::get<std::int64_t>(stored[0], "of_author")};
 }
 

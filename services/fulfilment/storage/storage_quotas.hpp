@@ -19,8 +19,8 @@ struct storage_limits
     std::int64_t all = 20'000;
 };
 
-// Throws `request_error` (conflict, storage_full) if a file of `file_bytes` would pass a limit. With 0, for a unit without
-// a file, only texts are counted. Takes no lock: see recheck_storage_quota().
+// Throws `request_error` (conflict, storage_full) if a file of `file_bytes` would pass a limit. With 0, for a unit
+// without a file, only texts are counted. Takes no lock: see recheck_storage_quota().
 void require_storage_quota(db::transaction& tx, const storage_limits& limits, const base::uuid& user_id,
     const base::uuid& package_id, std::int64_t file_bytes);
 

@@ -19,11 +19,11 @@
 namespace coursegate::fulfilment {
 namespace {
 
-// A cancelled unit comes back, so attempts need a limit of their own.
+// Cancelling a submission returns its unit, so submitting and cancelling in a loop needs a limit of its own.
 constexpr std::int64_t attempts_per_unit = 3;
 
-constexpr db::statement count_tries{"fulfilment.count_tries",
-    "select count(*) as failed_attempt_count from fulfilment.tasks where user_id = $1 and package_id = $2 and day = $3::date"};
+constexpr db::statement count_day_submissions{"fulfilment.count_day_submissions",
+    "select count(*) as submission_count from fulfilment.tasks where user_id = $1 and package_id = $2 and day = $3::date"};
 
 constexpr db::statement select_items{"fulfilment.select_items", R"(
     select distinct item_id from billing.v_bought_goods where user_id = $1 and (until is null or until > $2))"};
@@ -95,11 +95,11 @@ quota effective_quota(
 {
     if (quota.left == 0)
         return quota;
-    const auto failed_attempt_count = db::get<std::int64_t>(
-        tx.exec(count_tries, buyer.user_id, package.package_id, day.date)[0], "failed_attempt_count");
+    const auto submission_count = db::get<std::int64_t>(
+        tx.exec(count_day_submissions, buyer.user_id, package.package_id, day.date)[0], "submission_count");
     return cap_by_attempts_left(quota,
         static_cast<int>(attempts_per_unit * std::max(quota.units_per_day, package.submissions_per_day) -
-                         failed_attempt_count),
+                         submission_count),
         day);
 }
 
@@ -108,8 +108,8 @@ void check_attempt_limit(db::transaction& tx, const buyer& buyer, const base::uu
     const buyer_day& day, int submissions_per_day)
 {
     const auto limit = attempts_per_unit * submissions_per_day;
-    if (db::get<std::int64_t>(
-            tx.exec(count_tries, buyer.user_id, package_id, day.date)[0], "failed_attempt_count") <= limit)
+    if (db::get<std::int64_t>(tx.exec(count_day_submissions, buyer.user_id, package_id, day.date)[0],
+            "submission_count") <= limit)
         return;
     const input::error_message message{
         std::string(texts::msg(
@@ -192,7 +192,7 @@ submission_result create_submission(db::transaction& tx, const site::actor& by, 
     if (is_new) {
         check_attempt_limit(tx, buyer, package->package_id, day,
             std::max(out.quota.units_per_day, package->submissions_per_day));
-        // Asked before the insert too: a file that is rolled back has been written to the disk all the same.
+        // Checked before the file's insert too, because a file that is rolled back has still been written to disk.
         require_storage_quota(tx, limits, buyer.user_id, package->package_id, std::ssize(content.file));
         save_task_topic(tx, params.task_id, buyer.user_id, *package, content);
         if (!content.file_name.empty()) {
@@ -210,6 +210,7 @@ submission_result create_submission(db::transaction& tx, const site::actor& by, 
         publish_homework_submitted(tx, by, *out.created);
         wake_workers(tx);
     }
+    // Nothing was inserted. That is fine for a retry, or if no unit is left. Otherwise the id is taken.
     else if (out.created ? out.created->package_id != package->package_id
                          : out.quota.next_order_id.has_value())
         throw site::request_error(site::error_kind::conflict, site::slug::duplicate,

@@ -56,11 +56,11 @@ struct submission_result
     fulfilment::quota quota;
 };
 
-// Creates the task and publishes homework_submitted in one transaction. Only calls for the same buyer and package wait for each
-// other. Throws `request_error`: the errors of validate_input() and save_task_topic(); not_found for a package that the
-// buyer does not have; conflict for a task_id that is taken, for an attempt beyond three times the day's units, and
-// for a storage quota that is used up. A crash before COMMIT leaves nothing; after COMMIT, a retry with the same input
-// finds its task.
+// Creates the task and publishes homework_submitted in one transaction. Only calls for the same buyer and package wait
+// for each other. Throws `request_error`: the errors of validate_input() and save_task_topic(); not_found for a package
+// that the buyer does not have; conflict for a task_id that is taken, for an attempt beyond three times the day's
+// units, and for a storage quota that is used up. A crash before COMMIT leaves nothing; after COMMIT, a retry with the
+// same input finds its task.
 submission_result create_submission(db::transaction& tx, const site::actor& by, const buyer& buyer,
     const submission_input& params, const storage_limits& limits = {}, base::time_point now = base::now());
 

@@ -40,7 +40,7 @@ constexpr db::statement claim_tasks{"fulfilment.claim_tasks", R"(
     left join fulfilment.workers w on w.worker_id = t.worker_id
     order by t.available_at, t.number)"};
 
-constexpr db::statement select_next_free{"fulfilment.select_next_free", R"(
+constexpr db::statement select_next_retry_time{"fulfilment.select_next_retry_time", R"(
     select min(next.available_at) as at from fulfilment.packages p
     cross join lateral (select available_at from fulfilment.tasks t
       where t.package_id = p.package_id and t.state = 'waiting' and t.available_at > now() order by available_at limit 1) next)"};
@@ -49,13 +49,14 @@ constexpr db::statement extend_lease{"fulfilment.extend_lease", R"(
     update fulfilment.tasks t set leased_until = now() + make_interval(secs => p.lease_seconds), is_started = true
     from fulfilment.packages p where t.task_id = $1 and p.package_id = t.package_id returning t.leased_until as at)"};
 
-// The result replaces the record that the lease ran out.
+// Revives an expired lease for a late result, by deleting the record of its expiry.
 constexpr db::statement resume_lease{"fulfilment.resume_lease", R"(
     with ran_out as (delete from fulfilment.lease_results
       where token = $1 and task_id = $2 and worker_id = $3 and outcome = 'expired' returning task_id)
     update fulfilment.tasks set state = 'leased', ended_at = null where task_id = (select task_id from ran_out))"};
 
-constexpr db::statement select_same_end{"fulfilment.select_same_end", R"(
+// Returns a row if the lease has already ended with exactly this report.
+constexpr db::statement select_identical_report{"fulfilment.select_identical_report", R"(
     select from fulfilment.lease_results where token = $1 and task_id = $2 and worker_id = $3 and outcome = $4 and result = $5)"};
 
 constexpr db::statement select_expired{"fulfilment.select_expired", R"(
@@ -97,7 +98,7 @@ bool reporter_holds_lease(const lease_report& report, const locked_task& task)
            task.worker_id == report.worker_id;
 }
 
-// Finished work is taken after its lease has run out, as long as no later lease exists. The task's row is
+// A result is accepted after its lease has expired, as long as no later lease exists. The task's row is
 // locked, so either this result or a later lease wins, never both.
 void resume_for_late_result(db::transaction& tx, const lease_report& report, locked_task& task)
 {
@@ -111,7 +112,7 @@ void resume_for_late_result(db::transaction& tx, const lease_report& report, loc
 report_outcome handle_late_report(db::transaction& tx, const lease_report& report, const locked_task& task)
 {
     if (report.kind != report_kind::extended &&
-        !tx.exec(select_same_end, report.token, report.task_id, report.worker_id,
+        !tx.exec(select_identical_report, report.token, report.task_id, report.worker_id,
                lease_outcome_of(report.kind), report.message)
             .empty())
         return report_outcome::repeated;
@@ -168,7 +169,7 @@ std::vector<task> lease_tasks(db::transaction& tx, const lease_filter& filter, c
 
 std::optional<base::time_point> next_retry_time(db::transaction& tx)
 {
-    return read_time(tx.exec(select_next_free));
+    return read_time(tx.exec(select_next_retry_time));
 }
 
 report_result apply_worker_report(db::transaction& tx, const lease_report& report)
@@ -185,7 +186,7 @@ report_result apply_worker_report(db::transaction& tx, const lease_report& repor
         out.leased_until = read_time(tx.exec(extend_lease, report.task_id));
     else
         end_lease(tx, *task, {trigger, lease_outcome_of(report.kind), report.message, report.by});
-    record_worker_seen(tx, {report.worker_id, {}, {}});
+    record_worker_seen(tx, {.worker_id = report.worker_id, .name = ""});
     return out;
 }
 

@@ -95,6 +95,7 @@ int reclaim_expired_leases(db::transaction& tx, int limit);
 // When the next lease runs out.
 std::optional<base::time_point> next_lease_expiry(db::transaction& tx);
 
+// True if a lease or a retry delay ends within three seconds. It wakes the loop that reclaims expired leases.
 extern const db::due_condition lease_or_retry_is_ending;
 
 } // namespace coursegate::fulfilment

@@ -7,7 +7,7 @@
 
 namespace coursegate::fulfilment {
 
-// Of a row with the columns of fulfilment.task_rows and fulfilment.task_topics.
+// `row` has the columns of fulfilment.task_rows and fulfilment.task_topics.
 task read_task(const pqxx::row& row);
 
 // The task's target in the audit log. The course prefix lets the course's authors see the entry.

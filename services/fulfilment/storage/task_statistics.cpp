@@ -8,7 +8,7 @@ BOOST_DESCRIBE_STRUCT(task_counts, (), (waiting, leased, is_started, done, faile
 
 namespace {
 
-// $3: a row for each package. Else one row for all packages. No row without tasks.
+// Returns a row for each package if $3 is true, and otherwise one row for all packages. Without tasks there is no row.
 constexpr db::statement select_counts{"fulfilment.select_counts", R"(
     select case when $3::boolean then p.package_id end as package_id, min(p.course_id) as course_id, min(p.title) as title,
       count(*) filter (where state = 'waiting')::int as waiting,

@@ -73,6 +73,7 @@ constexpr db::statement select_refunded{"fulfilment.select_refunded", R"(
 constexpr db::statement select_email{
     "fulfilment.select_email", "select email from accounts.v_emails where user_id = $1"};
 
+// Erases the content of the user's tasks, and gives them the random owner $2, so that statistics stay.
 constexpr db::statement clear_task_texts{"fulfilment.clear_task_texts", R"(
     with left_behind as (
       update fulfilment.tasks set user_id = $2, address = '', comment = '', fields = '{}', external_id = null
@@ -83,8 +84,8 @@ constexpr db::statement clear_task_texts{"fulfilment.clear_task_texts", R"(
 constexpr db::statement delete_days{
     "fulfilment.delete_days", "delete from fulfilment.quota_days where user_id = $1"};
 
-constexpr db::statement delete_worker{
-    "fulfilment.delete_worker", "update fulfilment.workers set user_id = null, name = '' where user_id = $1"};
+constexpr db::statement anonymize_worker{"fulfilment.anonymize_worker",
+    "update fulfilment.workers set user_id = null, name = '' where user_id = $1"};
 
 constexpr db::statement update_tasks_owner{
     "fulfilment.update_tasks_owner", "update fulfilment.tasks set user_id = $2 where user_id = $1"};
@@ -248,7 +249,7 @@ void anonymize_user_tasks(db::transaction& tx, const base::uuid& user_id)
         try_cancel_task(tx, by, db::get<base::uuid>(r, "task_id"), "");
     tx.exec(clear_task_texts, user_id, base::new_uuid());
     tx.exec(delete_days, user_id);
-    tx.exec(delete_worker, user_id);
+    tx.exec(anonymize_worker, user_id);
 }
 
 } // namespace coursegate::fulfilment

@@ -128,7 +128,7 @@ void purge_old_files(db::transaction& tx);
 std::string email_of(db::transaction& tx, const base::uuid& user_id);
 // Two accounts were merged: moves the data of `from` to `to`.
 void merge_account_data(db::transaction& tx, const base::uuid& from, const base::uuid& to);
-// An account was deleted: cancels its waiting tasks and erases its submissions' content. Idempotent.
+// An account was deleted: cancels its unfinished tasks and erases its submissions' content. Idempotent.
 void anonymize_user_tasks(db::transaction& tx, const base::uuid& user_id);
 
 } // namespace coursegate::fulfilment

@@ -15,25 +15,25 @@ namespace {
 
 using texts::msg;
 
-constexpr db::statement select_scores{"fulfilment.select_scores", R"(
+constexpr db::statement select_worker_stats{"fulfilment.select_worker_stats", R"(
     with active_leases as (
       select t.worker_id, count(*)::int as n from fulfilment.tasks t join fulfilment.packages p using (package_id)
       where t.state = 'leased' and ($1::bigint[] is null or p.course_id = any ($1)) group by 1),
-    had as (
+    ended_leases as (
       select l.worker_id, count(*)::int as n, count(*) filter (where outcome = 'done')::int as done,
         count(*) filter (where outcome in ('failed', 'expired'))::int as failed,
         percentile_disc(0.95) within group (order by l.ended_at - l.leased_at) filter (where outcome = 'done') as p95
       from fulfilment.lease_results l join fulfilment.tasks t using (task_id) join fulfilment.packages p using (package_id)
       where l.worker_id is not null and l.ended_at >= $2 and ($1::bigint[] is null or p.course_id = any ($1)) group by 1)
     select w.worker_id, w.name, w.last_seen_at, w.unresponsive_since, coalesce(active_leases.n, 0) as active_leases,
-      coalesce(active_leases.n, 0) + coalesce(had.n, 0) as leased, coalesce(done, 0) as done, coalesce(failed, 0) as failed,
+      coalesce(active_leases.n, 0) + coalesce(ended_leases.n, 0) as leased, coalesce(done, 0) as done, coalesce(failed, 0) as failed,
       trunc(extract(epoch from p95) * 1000)::bigint as p95
-    from fulfilment.workers w left join active_leases using (worker_id) left join had using (worker_id)
-    where active_leases.n is not null or had.n is not null order by leased desc, w.worker_id)"};
+    from fulfilment.workers w left join active_leases using (worker_id) left join ended_leases using (worker_id)
+    where active_leases.n is not null or ended_leases.n is not null order by leased desc, w.worker_id)"};
 
 // A row that another transaction writes just now is skipped: that transaction has seen the worker, too.
 constexpr db::statement upsert_worker{"fulfilment.upsert_worker", R"(
-    with met as (
+    with updated as (
       update fulfilment.workers set last_seen_at = now(), unresponsive_since = null, user_id = coalesce($2, user_id),
         name = coalesce(nullif($3, ''), name)
       where worker_id = (select worker_id from fulfilment.workers where worker_id = $1
@@ -42,7 +42,7 @@ constexpr db::statement upsert_worker{"fulfilment.upsert_worker", R"(
     insert into fulfilment.workers (worker_id, user_id, name) select $1, $2, $3
     where not exists (select from fulfilment.workers where worker_id = $1) on conflict do nothing)"};
 
-constexpr db::statement mark_silent{"fulfilment.mark_silent", R"(
+constexpr db::statement mark_unresponsive{"fulfilment.mark_unresponsive", R"(
     update fulfilment.workers w set unresponsive_since = last_seen_at
     where unresponsive_since is null and exists (
       select from fulfilment.lease_results l join fulfilment.tasks t using (task_id) join fulfilment.packages p using (package_id)
@@ -56,23 +56,24 @@ constexpr db::statement select_alert_recipients{"fulfilment.select_alert_recipie
     cross join fulfilment.reviewers_of(p.course_id) r
     where l.worker_id = $1 and l.ended_at > $2 and l.outcome = 'expired' order by r.user_id, p.course_id)"};
 
-// Of two instances, the second finds the first one's row and sends nothing.
+// Claims a reminder for each course whose oldest task has waited ten minutes, so that only one instance sends it. The
+// next one is due a day later, or once all tasks that were waiting at the last reminder are gone.
 constexpr db::statement claim_review_reminders{"fulfilment.claim_review_reminders", R"(
     with waiting as (
       select p.course_id, count(*)::int as n, min(t.created_at) as since
       from fulfilment.tasks t join fulfilment.packages p using (package_id)
       where t.state = 'waiting' group by p.course_id having min(t.created_at) < now() - interval '10 minutes'),
-    told as (
+    claimed as (
       insert into fulfilment.backlog_notifications as last (course_id, notified_at) select course_id, now() from waiting order by 1
       on conflict (course_id) do update set notified_at = now()
       where last.notified_at < now() - interval '1 day'
         or last.notified_at < (select since from waiting where course_id = last.course_id)
       returning course_id, notified_at)
     select c.user_id, course_id, notified_at, n, coalesce(h.title, '') as title
-    from told join waiting using (course_id) left join catalog.v_course_titles h using (course_id)
+    from claimed join waiting using (course_id) left join catalog.v_course_titles h using (course_id)
     cross join fulfilment.reviewers_of(course_id) c)"};
 
-constexpr db::statement count_silent{"fulfilment.count_silent",
+constexpr db::statement count_unresponsive{"fulfilment.count_unresponsive",
     "select count(*)::int as n from fulfilment.workers where unresponsive_since is not null"};
 
 } // namespace
@@ -81,7 +82,7 @@ std::vector<worker_stats> list_worker_stats(
     db::transaction& tx, const site::staff_rights& rights, base::time_point since)
 {
     std::vector<worker_stats> out;
-    for (const auto& r : tx.exec(select_scores, rights.viewable_courses(), since)) {
+    for (const auto& r : tx.exec(select_worker_stats, rights.viewable_courses(), since)) {
         auto& s = out.emplace_back(db::read<worker_stats>(r));
         if (const auto ms = db::get_optional<std::int64_t>(r, "p95"))
             s.p95 = std::chrono::milliseconds(*ms);
@@ -96,7 +97,7 @@ void record_worker_seen(db::transaction& tx, const worker& worker)
 
 int flag_unresponsive_workers(db::transaction& tx)
 {
-    for (const auto& silent_worker : tx.exec(mark_silent)) {
+    for (const auto& silent_worker : tx.exec(mark_unresponsive)) {
         const auto id = db::get<base::uuid>(silent_worker, "worker_id");
         const auto last_seen = db::get<base::time_point>(silent_worker, "last_seen_at");
         auto name = db::get<std::string>(silent_worker, "name");
@@ -116,7 +117,7 @@ int flag_unresponsive_workers(db::transaction& tx)
             outbox::add(tx, service, notification);
         }
     }
-    return db::get<int>(tx.exec(count_silent)[0], "n");
+    return db::get<int>(tx.exec(count_unresponsive)[0], "n");
 }
 
 void notify_pending_reviews(db::transaction& tx)

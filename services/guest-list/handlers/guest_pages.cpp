@@ -70,12 +70,12 @@ async::task<http::response> render_guests_page(db::pool& db, const site::pages& 
         data["courses"].push_back({{"id", c.course_id}, {"title", c.title},
             {"chosen", form_values.course == std::to_string(c.course_id)}});
     for (const auto& guest : found) {
-        data["guests"].push_back(
-            {{"email", guest.email}, {"who", guest.email}, {"guest_id", base::to_string(guest.guest_id)},
-                {"course_title", site::find_course_title(courses, guest.course_id)},
-                {"waits", !guest.has_account},
-                {"until", guest.until ? tr.format_last_day(*guest.until) : std::string()},
-                {"over", guest.until && *guest.until <= base::now()}, {"is_closed", guest.is_closed}});
+        data["guests"].push_back({{"email", guest.email}, {"guest_name", guest.email},
+            {"guest_id", base::to_string(guest.guest_id)},
+            {"course_title", site::find_course_title(courses, guest.course_id)},
+            {"is_pending", !guest.has_account},
+            {"until", guest.until ? tr.format_last_day(*guest.until) : std::string()},
+            {"is_expired", guest.until && *guest.until <= base::now()}, {"is_closed", guest.is_closed}});
         contacts.add_to(data["guests"].back(), guest.user_id);
         removal.add_to(data["guests"].back(), path);
     }
@@ -125,7 +125,7 @@ std::vector<site::inner_route> guest_pages(db::pool& db, const site::pages& page
         {"GET", path,
             [&](http::request&, const visitor& viewer) {
                 invitation_input empty_form;
-                return render_guests_page(db, pages, viewer, empty_form, "");
+                return render_guests_page(db, pages, viewer, empty_form, /*error=*/"");
             }},
         {"POST", path,
             [&](http::request& request, const visitor& viewer) {

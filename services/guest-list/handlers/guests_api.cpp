@@ -23,7 +23,7 @@ async::task<http::response> list_guests_route(db::pool& db, const visitor& viewe
 }
 
 async::task<http::response> invite_guest_route(
-    db::pool& db, const invite_urls& addresses, http::request& request, const visitor& viewer)
+    db::pool& db, const invite_urls& urls, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     invitation invitation;
@@ -33,11 +33,11 @@ async::task<http::response> invite_guest_route(
     body.reject_unread_fields();
     site::require_can_edit(rights_of(viewer), invitation.course_id, "course_id");
     const auto by = viewer.as_actor(request);
-    co_return co_await site::idempotent_write(db, addresses.keys, request, by, [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(db, urls.keys, request, by, [&](db::transaction& tx) {
         const auto invited = invite_guest(tx, by, invitation);
         auto out = json_of(invited);
         if (!invited.has_account)
-            out["url"] = addresses.url_of({true, invited.guest_id});
+            out["url"] = urls.url_of({.is_personal = true, .id = invited.guest_id});
         return site::json_response(201, out);
     });
 }
@@ -55,18 +55,18 @@ async::task<http::response> remove_guest_route(
 
 } // namespace
 
-std::vector<site::inner_route> guests_api(db::pool& db, const invite_urls& addresses)
+std::vector<site::inner_route> guests_api(db::pool& db, const invite_urls& urls)
 {
     return {
         {"GET", "/v1/guests",
             [&](http::request&, const visitor& viewer) { return list_guests_route(db, viewer); }},
         {"POST", "/v1/guests",
             [&](http::request& request, const visitor& viewer) {
-                return invite_guest_route(db, addresses, request, viewer);
+                return invite_guest_route(db, urls, request, viewer);
             }},
         {"DELETE", "/v1/guests/{id}",
             [&](http::request& request, const visitor& viewer) {
-                return remove_guest_route(db, addresses.keys, request, viewer);
+                return remove_guest_route(db, urls.keys, request, viewer);
             }},
     };
 }

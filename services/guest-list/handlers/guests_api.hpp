@@ -10,7 +10,7 @@
 
 namespace coursegate::guest_list {
 
-// `db` and `addresses` must outlive the routes.
-std::vector<site::inner_route> guests_api(db::pool& db, const invite_urls& addresses);
+// `db` and `urls` must outlive the routes.
+std::vector<site::inner_route> guests_api(db::pool& db, const invite_urls& urls);
 
 } // namespace coursegate::guest_list

@@ -23,9 +23,10 @@ async::task<http::response> render_my_invitations(
     const site::page_translator tr(pages, viewer);
     nlohmann::json data{{"none", found.empty()}, {"invitations", nlohmann::json::array()}};
     for (const auto& invitation : found)
-        data["invitations"].push_back({{"course_title", invitation.course}, {"waits", invitation.is_pending},
-            {"until", invitation.until ? tr.format_last_day(*invitation.until) : std::string()},
-            {"path", own_path + ("/" + base::to_string(invitation.guest_id))}});
+        data["invitations"].push_back(
+            {{"course_title", invitation.course}, {"is_pending", invitation.is_pending},
+                {"until", invitation.until ? tr.format_last_day(*invitation.until) : std::string()},
+                {"path", own_path + ("/" + base::to_string(invitation.guest_id))}});
     co_return to_response(pages.render_content("invitations", data, reader_of(viewer)));
 }
 
@@ -51,11 +52,11 @@ std::vector<site::inner_route> invitation_pages(db::pool& db, const site::pages&
             [&](http::request&, const visitor& viewer) { return render_my_invitations(db, pages, viewer); }},
         {"POST", "/invitations/{id}/decline",
             [&](http::request& request, const visitor& viewer) {
-                return accept_or_decline_form(db, request, viewer, false);
+                return accept_or_decline_form(db, request, viewer, /*accepts=*/false);
             }},
         {"POST", "/invitations/{id}/accept",
             [&](http::request& request, const visitor& viewer) {
-                return accept_or_decline_form(db, request, viewer, true);
+                return accept_or_decline_form(db, request, viewer, /*accepts=*/true);
             }},
     };
 }

@@ -24,8 +24,8 @@ http::response invitation_not_found_page(const link_context& ctx, const visitor&
         ctx.pages.render_content("invitation_not_found", nlohmann::json::object(), reader_of(viewer)), 404);
 }
 
-// Opening the page consumes no use: messengers open links for their previews, and a page elsewhere could send a
-// browser here to learn its owner's name.
+// Opening the page consumes no use: messengers open links for their previews, and another site could redirect a
+// signed-in visitor here to reveal their name to the inviter.
 async::task<http::response> show_invitation(
     const link_context& ctx, http::request& request, const visitor& viewer)
 {
@@ -33,9 +33,9 @@ async::task<http::response> show_invitation(
     if (!invitation)
         co_return invitation_not_found_page(ctx, viewer);
     const auto card = co_await ctx.db.transact([&](db::transaction& tx) {
+        // The visitor may have verified the address a moment ago, and its event may not have arrived yet.
         if (invitation->is_personal && !viewer.user_id.is_nil())
-            match_user_invitations(
-                tx, viewer.user_id); // the address was verified a moment ago, and its event is on the way
+            match_user_invitations(tx, viewer.user_id);
         return load_invitation_card(tx, *invitation, viewer.user_id);
     });
     if (!card)

@@ -70,7 +70,7 @@ async::task<http::response> new_link_page(const link_context& ctx, http::request
 {
     link_input defaults;
     defaults.usage_limit = "10";
-    return show_link_form(ctx, viewer, defaults, "");
+    return show_link_form(ctx, viewer, defaults, /*error=*/"");
 }
 
 // A crash before COMMIT makes no link. After COMMIT, the form that is sent again leads to the same link.
@@ -94,11 +94,11 @@ async::task<http::response> new_link_form(
                 form_values.expires, viewer, "expires", msg("The link expiry date must be today or later."));
             params.until = parse_end_date(form_values.until, viewer);
             require_can_edit(viewer, params.course_id);
-            const auto make = [&] {
+            const auto create = [&] {
                 return site::json_response(
                     201, site::json_of(create_link(tx, by, viewer.user_id, params).link_id));
             };
-            link_id = nlohmann::json::parse(site::run_idempotent(tx, ctx.urls.keys, call, make).body)
+            link_id = nlohmann::json::parse(site::run_idempotent(tx, ctx.urls.keys, call, create).body)
                           .get<std::string>();
         }));
     if (!error.empty())
@@ -112,41 +112,41 @@ nlohmann::json guest_row_json(
     const auto email = guest.email.value_or("");
     nlohmann::json out{{"guest_id", base::to_string(guest.guest_id)},
         {"day", tr.format_day(guest.arrived_at)}, {"is_" + std::string(base::name_of(guest.state)), true},
-        {"who", !guest.name.empty() ? guest.name
-                : !email.empty()    ? email
-                                    : tr.text(msg("Unnamed guest"))},
+        {"guest_name", !guest.name.empty() ? guest.name
+                       : !email.empty()    ? email
+                                           : tr.text(msg("Unnamed guest"))},
         {"email", guest.name.empty() ? std::string() : email}};
-    contacts.add_to(out, guest.user_id, out["who"]);
+    contacts.add_to(out, guest.user_id, out["guest_name"]);
     return out;
 }
 
 async::task<http::response> link_page(const link_context& ctx, http::request& request, const visitor& viewer)
 {
-    const invitation_ref invitation{false, site::path_uuid(request, "id")};
+    const invitation_ref invitation{.is_personal = false, .id = site::path_uuid(request, "id")};
     const auto permissions = rights_of(viewer);
     guest_link link;
-    std::vector<link_guest> session;
+    std::vector<link_guest> guests;
     site::contact_links contacts;
     guest_removal removal;
     const auto card = co_await ctx.db.transact([&](db::transaction& tx) {
         link = require_visible_link(tx, permissions, invitation.id);
-        session = list_link_guests(tx, invitation.id);
-        contacts = {tx, viewer, session, &link_guest::user_id, site::right::free_access};
-        removal = {tx, session};
-        return load_invitation_card(tx, invitation, {}).value();
+        guests = list_link_guests(tx, invitation.id);
+        contacts = {tx, viewer, guests, &link_guest::user_id, site::right::free_access};
+        removal = {tx, guests};
+        return load_invitation_card(tx, invitation, /*reader=*/{}).value();
     });
 
     const site::page_translator tr(ctx.pages, viewer);
-    const bool changes = permissions.can_edit(link.course_id);
+    const bool can_edit = permissions.can_edit(link.course_id);
     nlohmann::json data{{"link_name", link.name}, {"course_title", card.course},
         {"use_count", link.use_count}, {"usage_limit", link.usage_limit},
         {"expires", format_end_date(tr, link.expires_at)}, {"until", format_end_date(tr, link.until)},
         {"link_is_" + std::string(base::name_of(link.state)), true},
-        {"path", link_page_path(base::to_string(invitation.id))}, {"changes", changes},
-        {"may_close", changes && link.state == link_state::open}, {"none", session.empty()}};
-    if (changes && link.state == link_state::open)
+        {"path", link_page_path(base::to_string(invitation.id))}, {"can_edit", can_edit},
+        {"may_close", can_edit && link.state == link_state::open}, {"none", guests.empty()}};
+    if (can_edit && link.state == link_state::open)
         data["to_send"] = share_message_json(ctx, tr, invitation, card);
-    for (const auto& g : session)
+    for (const auto& g : guests)
         removal.add_to(data["guests"].emplace_back(guest_row_json(tr, g, contacts)),
             link_page_path(base::to_string(invitation.id)) + "/guests");
     co_return render_staff_page(ctx, viewer, "guest_link", data);
@@ -156,34 +156,34 @@ async::task<http::response> link_page(const link_context& ctx, http::request& re
 async::task<http::response> email_invitation_page(
     const link_context& ctx, http::request& request, const visitor& viewer)
 {
-    const invitation_ref invitation{true, site::path_uuid(request, "id")};
+    const invitation_ref invitation{.is_personal = true, .id = site::path_uuid(request, "id")};
     const auto permissions = rights_of(viewer);
     guest guest;
-    std::string holder;
+    std::string account_label;
     site::contact_links contacts;
     auto status = email_status::unasked;
     const auto card = co_await ctx.db.transact([&](db::transaction& tx) {
         guest = require_visible_guest(tx, permissions, invitation.id);
-        holder = guest_account_label(tx, invitation.id);
+        account_label = guest_account_label(tx, invitation.id);
         contacts = {tx, viewer, std::vector{guest}, &guest::user_id, site::right::free_access};
         status = invitation_email_status(tx, invitation.id);
-        return load_invitation_card(tx, invitation, {}).value();
+        return load_invitation_card(tx, invitation, /*reader=*/{}).value();
     });
 
     const site::page_translator tr(ctx.pages, viewer);
     nlohmann::json data{{"email", guest.email}, {"course_title", card.course},
         {"until", format_end_date(tr, guest.until)}, {"is_" + std::string(base::name_of(card.state)), true}};
-    contacts.add_to(data, guest.user_id, holder);
+    contacts.add_to(data, guest.user_id, account_label);
     if (card.state == invitation_state::open && permissions.can_edit(guest.course_id)) {
         data["to_send"] = share_message_json(ctx, tr, invitation, card);
         if (ctx.can_send_email)
-            data["letter"] = {{base::name_of(status), true},
+            data["email_delivery"] = {{base::name_of(status), true},
                 {"action", "/admin/guest-emails/" + base::to_string(invitation.id)}};
     }
     co_return render_staff_page(ctx, viewer, "email_invitation", data);
 }
 
-// Both changes are idempotent. A crash before COMMIT changes nothing.
+// This form and the next are idempotent. A crash before COMMIT changes nothing.
 async::task<http::response> disable_link_form(
     const link_context& ctx, http::request& request, const visitor& viewer)
 {

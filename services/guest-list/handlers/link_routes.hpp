@@ -10,7 +10,7 @@
 
 namespace coursegate::guest_list {
 
-// It and all that it refers to must outlive the routes.
+// The context and everything that it refers to must outlive the routes.
 struct link_context
 {
     db::pool& db;

@@ -20,7 +20,7 @@ nlohmann::json link_json(
     auto out = site::json_of(link);
     out["url"] = nullptr;
     if (permissions.can_edit(link.course_id))
-        out["url"] = ctx.urls.url_of({false, link.link_id});
+        out["url"] = ctx.urls.url_of({.is_personal = false, .id = link.link_id});
     return out;
 }
 

@@ -37,11 +37,12 @@ constexpr db::statement upsert_guest{"guests.upsert_guest", R"(
     returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
 
 // Matches the pending invitations of account $1, or invitation $2, or all of them. `is_owner`: the address was not
-// merely entered by another author. `opens`: the user is visible to the inviter, or has verified the address since.
+// merely entered by another author. `grants_access`: the user is visible to the inviter, or has verified the address
+// since.
 // With $2 the inviter waits for the response, so nothing is written about a user hidden from them.
 constexpr db::statement match_guests{"guests.match_guests", R"(
-    update guests.guests g set email_owner_id = m.user_id, user_id = case when m.opens then m.user_id end
-    from (select distinct on (w.guest_id) w.guest_id, p.user_id, t.is_owner, o.opens
+    update guests.guests g set email_owner_id = m.user_id, user_id = case when m.grants_access then m.user_id end
+    from (select distinct on (w.guest_id) w.guest_id, p.user_id, t.is_owner, o.grants_access
       from guests.guests w join accounts.v_emails p on lower(p.email) = lower(w.email)
       cross join lateral (select p.written_by is null or p.written_by = w.invited_by as is_owner) t
       cross join lateral (select t.is_owner and (w.invited_by not like 'user/%'
@@ -49,13 +50,13 @@ constexpr db::statement match_guests{"guests.match_guests", R"(
         or exists (select from accounts.v_staff_permissions r
           where 'user/' || r.user_id = w.invited_by and r.can_view @> '{students}' and (r.course_id is null
           or exists (select from accounts.v_user_enrollments e
-            where e.user_id = p.user_id and e.course_id = r.course_id)))) is true as opens) o
-      where w.user_id is null and (o.opens or not p.has_duplicate_email) and ($2::uuid is null or w.guest_id = $2)
+            where e.user_id = p.user_id and e.course_id = r.course_id)))) is true as grants_access) o
+      where w.user_id is null and (o.grants_access or not p.has_duplicate_email) and ($2::uuid is null or w.guest_id = $2)
         and ($1::uuid is null or lower(w.email) = (select lower(email) from accounts.v_emails where user_id = $1))
-      order by w.guest_id, o.opens desc, p.has_duplicate_email) m
+      order by w.guest_id, o.grants_access desc, p.has_duplicate_email) m
     where g.guest_id = m.guest_id and g.user_id is null
-      and (m.opens or ($2::uuid is null and g.email_owner_id is distinct from m.user_id))
-    returning g.guest_id, g.course_id, m.user_id, m.opens, m.is_owner and coalesce(g.until > now(), true) as may_accept)",
+      and (m.grants_access or ($2::uuid is null and g.email_owner_id is distinct from m.user_id))
+    returning g.guest_id, g.course_id, m.user_id, m.grants_access, m.is_owner and coalesce(g.until > now(), true) as may_accept)",
     db::plan_each_call};
 
 constexpr db::statement delete_guest{"guests.delete_guest", "delete from guests.guests where guest_id = $1"};
@@ -64,11 +65,11 @@ constexpr db::statement transfer_guests{"guests.transfer_guests", R"(
     update guests.guests set email_owner_id = $2, user_id = case when user_id is not null then $2::uuid end
     where coalesce(user_id, email_owner_id) = $1 returning course_id, user_id is not null as is_guest)"};
 
-constexpr db::statement delete_left{
-    "guests.delete_left", "delete from guests.guests where coalesce(user_id, email_owner_id) = $1"};
+constexpr db::statement delete_user_guests{
+    "guests.delete_user_guests", "delete from guests.guests where coalesce(user_id, email_owner_id) = $1"};
 
 constexpr db::statement select_own{"guests.select_own", R"(
-    select g.guest_id, g.course_id, coalesce(c.title, '') as title, g.until, g.user_id is null as waits
+    select g.guest_id, g.course_id, coalesce(c.title, '') as title, g.until, g.user_id is null as is_pending
     from guests.guests g left join catalog.v_course_titles c using (course_id)
     where coalesce(g.user_id, g.email_owner_id) = $1 and (g.until is null or g.until > now())
       and (g.user_id is not null or exists (select from accounts.v_emails p
@@ -82,14 +83,14 @@ constexpr db::statement accept_own{"guests.accept_own", R"(
     update guests.guests set user_id = $2, accepted_at = now() where guest_id = $1 and user_id is null
     returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
 
-constexpr db::statement accept_held{"guests.accept_held", R"(
+constexpr db::statement accept_with_link{"guests.accept_with_link", R"(
     update guests.guests set user_id = $2, email_owner_id = $2, accepted_at = now()
     where guest_id = $1 and user_id is null and (until is null or until > now())
     returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
 
-constexpr db::statement select_holder{"guests.select_holder", R"(
+constexpr db::statement select_account_label{"guests.select_account_label", R"(
     select concat_ws(', ', nullif(trim(u.first_name || ' ' || u.last_name), ''),
-      case when e.email not like '%.invalid' then e.email end) as holder
+      case when e.email not like '%.invalid' then e.email end) as label
     from guests.guests g join accounts.v_users u using (user_id) join accounts.v_emails e using (user_id)
     where g.guest_id = $1)"};
 
@@ -185,7 +186,7 @@ std::optional<base::uuid> match_invitations(
     for (const auto& row : tx.exec(match_guests, user_id, guest_id)) {
         const auto owner_id = db::get<base::uuid>(row, "user_id");
         const auto course_id = db::get<std::int64_t>(row, "course_id");
-        if (db::get<bool>(row, "opens")) {
+        if (db::get<bool>(row, "grants_access")) {
             notify_access_granted(tx, owner_id, course_id);
             out = owner_id;
         }
@@ -236,7 +237,7 @@ guest require_visible_guest(
 
 std::string guest_account_label(db::transaction& tx, const base::uuid& guest_id)
 {
-    return db::get_first<std::string>(tx.exec(select_holder, guest_id), "holder").value_or("");
+    return db::get_first<std::string>(tx.exec(select_account_label, guest_id), "label").value_or("");
 }
 
 email_status invitation_email_status(db::transaction& tx, const base::uuid& guest_id)
@@ -294,7 +295,7 @@ std::vector<own_invitation> list_user_invitations(db::transaction& tx, const bas
     for (const auto& row : tx.exec(select_own, user_id))
         out.push_back({db::get<base::uuid>(row, "guest_id"),
             course_title_or_id(db::get<std::int64_t>(row, "course_id"), db::get<std::string>(row, "title")),
-            db::get_optional<base::time_point>(row, "until"), db::get<bool>(row, "waits")});
+            db::get_optional<base::time_point>(row, "until"), db::get<bool>(row, "is_pending")});
     return out;
 }
 
@@ -308,7 +309,7 @@ void accept_invitation(
 void accept_by_link(
     db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& guest_id)
 {
-    record_acceptance(tx, by, user_id, tx.exec(accept_held, guest_id, user_id));
+    record_acceptance(tx, by, user_id, tx.exec(accept_with_link, guest_id, user_id));
 }
 
 void decline_invitation(
@@ -318,8 +319,7 @@ void decline_invitation(
         return;
     require_own_invitation(tx, user_id, guest_id);
     const auto invitee = db::read<guest>(tx.exec(delete_own, guest_id)[0]);
-    if (!invitee.has_account)
-    { // the course's authors read this row, and the user has never joined their course
+    if (!invitee.has_account) { // the audit row must not name the user, whom the course's authors do not know
         site::actor system_actor;
         system_actor.principal = service;
         site::write_audit(
@@ -351,7 +351,7 @@ void transfer_invitations(db::transaction& tx, const base::uuid& from, const bas
 
 void delete_user_invitations(db::transaction& tx, const base::uuid& user_id)
 {
-    tx.exec(delete_left, user_id);
+    tx.exec(delete_user_guests, user_id);
     erase_user_from_links(tx, user_id);
 }
 

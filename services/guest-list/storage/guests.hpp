@@ -47,7 +47,7 @@ guest require_visible_guest(
 // "Anna Ivanova, anna@example.org": the account for which the invitation has taken effect. Empty while it waits.
 std::string guest_account_label(db::transaction& tx, const base::uuid& guest_id);
 
-// Of the invitation email in web-gateway.
+// The status of the invitation email, which web-gateway sends.
 BOOST_DEFINE_ENUM_CLASS(email_status, unasked, waits, sent)
 email_status invitation_email_status(db::transaction& tx, const base::uuid& guest_id);
 

@@ -5,6 +5,8 @@
 namespace coursegate::guest_list {
 namespace {
 
+// $1 is true for a personal invitation and false for an invite link, so only one half of the union returns a row. $2 is
+// its ID, and $3 the reader.
 constexpr db::statement select_card{"guests.select_card", R"(
     select coalesce(nullif(c.title, ''), i.course_id::text) as course, v.cover_id,
       coalesce(trim(u.first_name || ' ' || u.last_name), '') as host, i.until, i.state

@@ -20,11 +20,11 @@ struct invitation_ref
     base::uuid id{}; // a guest_id of guests.guests if personal, else a link_id
 };
 
-// For one reader.
+// The state of an invitation for the person who opens it.
 enum class invitation_state
 {
     open,
-    in, // the reader is a guest by it now
+    in, // the reader has accepted it and is a guest
     used_up,
     over, // it has expired or is closed, or the reader was removed
 };

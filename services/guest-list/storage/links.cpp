@@ -50,7 +50,7 @@ constexpr db::statement consume_use{"guests.consume_use", R"(
     insert into guests.link_guests (guest_id, link_id, user_id) select $3, link_id, $2 from taken
     returning guest_id)"};
 
-constexpr db::statement update_returned{"guests.update_returned", R"(
+constexpr db::statement rejoin_declined_guest{"guests.rejoin_declined_guest", R"(
     update guests.link_guests g set state = 'in' from guests.links l
     where g.link_id = $1 and g.user_id = $2 and g.state = 'declined'
       and l.link_id = $1 and guests.state_of(l) in ('open', 'used_up') and not guests.was_removed($1, $2)
@@ -67,6 +67,7 @@ constexpr db::statement update_declined{"guests.update_declined", R"(
     update guests.link_guests g set state = 'declined' from guests.links l
     where g.guest_id = $1 and g.user_id = $2 and g.state = 'in' and l.link_id = g.link_id returning l.course_id)"};
 
+// Keeps one row for each link: a removed guest first, then a joined one, then the earliest.
 constexpr db::statement delete_duplicates{"guests.delete_duplicates", R"(
     delete from guests.link_guests where guest_id in (select guest_id from (
       select guest_id, row_number() over (partition by link_id order by state <> 'removed', state <> 'in', arrived_at) as n
@@ -188,10 +189,10 @@ void redeem_link(
     db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& link_id)
 {
     tx.exec(lock_link, link_id); // the next statements see the guest of a request that was under way
-    auto is_join = tx.exec(consume_use, link_id, user_id, base::new_uuid());
-    if (is_join.empty())
-        is_join = tx.exec(update_returned, link_id, user_id);
-    if (const auto guest_id = db::get_first<base::uuid>(is_join, "guest_id"))
+    auto joined = tx.exec(consume_use, link_id, user_id, base::new_uuid());
+    if (joined.empty())
+        joined = tx.exec(rejoin_declined_guest, link_id, user_id);
+    if (const auto guest_id = db::get_first<base::uuid>(joined, "guest_id"))
         record_guest_change(tx, by, "guest.accept",
             db::get<std::int64_t>(tx.exec(select_link, link_id)[0], "course_id"), *guest_id, user_id);
 }

@@ -22,7 +22,7 @@
 
 namespace coursegate::guest_list {
 
-inline constexpr int max_uses = 1000;         // so that the list of a link's guests needs no pages
+inline constexpr int max_uses = 1000;         // so that the list of a link's guests needs no pagination
 inline constexpr int max_links_per_day = 200; // of one course, in 24 hours: links are never deleted
 inline constexpr int max_name_length = 100;   // characters
 

@@ -40,7 +40,7 @@ async::task<void> canary::run_check()
     auto outcome = co_await try_once(settings_.unlock_interval);
     if (outcome && !outcome->component.empty()) {
         co_await async::sleep_for(std::min<std::chrono::milliseconds>(10s, settings_.interval));
-        outcome = co_await try_once(0s); // with a video, to see which daemon fails
+        outcome = co_await try_once(/*unlock_interval=*/0s); // retry with a video, to see which daemon fails
     }
     if (!outcome)
         outcome = co_await last_recorded_outcome();
@@ -48,8 +48,8 @@ async::task<void> canary::run_check()
         report_outcome(*outcome);
 }
 
-// For when no run began: another instance is running one, or the canary's courses are paused. The problem that we last
-// reported may be over.
+// Used when no run began, because another instance is running one or the canary's courses are paused. It clears our
+// last report, unless a recent run has failed: then it returns nullopt, and the report stays.
 async::task<std::optional<canary::outcome>> canary::last_recorded_outcome()
 {
     outcome out;
@@ -125,17 +125,17 @@ async::task<canary::outcome> canary::wait_for_step(
     const auto ends_at = std::chrono::steady_clock::now() + step_timeout();
     auto body = [&](db::transaction& tx) { return probe(tx, run); };
     for (;;) {
-        const auto now = co_await db_.transact(body);
+        const auto status = co_await db_.transact(body);
         outcome out;
-        out.detail = now.problem;
-        if (now.is_done && now.problem.empty())
+        out.detail = status.problem;
+        if (status.is_done && status.problem.empty())
             co_return out;
-        if (now.is_done || std::chrono::steady_clock::now() > ends_at) {
+        if (status.is_done || std::chrono::steady_clock::now() > ends_at) {
             if (out.detail.empty())
                 out.detail = "no response within " + std::to_string(step_timeout().count() / 1000) + " s";
-            out.component = now.is_unsent                          ? "broker"
-                            : !now.is_taken || !now.daemon_is_here ? daemon
-                                                                   : provider;
+            out.component = status.is_unsent                             ? "broker"
+                            : !status.is_taken || !status.daemon_is_here ? daemon
+                                                                         : provider;
             co_return out;
         }
         co_await async::sleep_for(step_poll_interval);

@@ -29,7 +29,7 @@ class canary
 public:
     canary(db::pool& db, http::client& web, canary_settings settings);
 
-    // Runs one run and retries it once if it fails. A problem that begins between two runs is detected within twice
+    // Does one run, and retries once if it fails. A problem that begins between two runs is detected within twice
     // the interval plus a minute.
     async::task<void> run_check();
 

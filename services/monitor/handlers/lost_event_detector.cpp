@@ -26,10 +26,10 @@ std::vector<queue_status> read_queue_depths(amqp::inspector& inspector, const st
         status.name = queue.name;
         status.is_counted = is_loss_tracked(queue);
         const auto found = inspector.inspect_queue(full);
-        const auto now = found.value_or(amqp::queue_state{});
-        status.empty_checks = found && now.ready == 0 && now.consumers == 0 ? 1 : 0;
-        status.ready = static_cast<std::int64_t>(now.ready);
-        status.max_unacked = static_cast<std::int64_t>(now.consumers) * queue.prefetch;
+        const auto state = found.value_or(amqp::queue_state{});
+        status.empty_checks = found && state.ready == 0 && state.consumers == 0 ? 1 : 0;
+        status.ready = static_cast<std::int64_t>(state.ready);
+        status.max_unacked = static_cast<std::int64_t>(state.consumers) * queue.prefetch;
         status.dead = messages(full + ".dead");
         for (const auto& waiting : amqp::retry_queues(full))
             status.retrying += messages(waiting);

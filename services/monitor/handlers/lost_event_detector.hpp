@@ -1,5 +1,4 @@
-// Checks every queue and compares the events that came in with those that are done. A remainder is a lost
-// event.
+// Compares the events that entered each queue with those that were processed or still wait. Any others are lost.
 #pragma once
 
 #include "coursegate/amqp/queue_inspector.hpp"
@@ -16,7 +15,7 @@ namespace coursegate::monitor {
 struct queue_status
 {
     std::string name;
-    bool is_counted = false;
+    bool is_counted = false;      // see is_loss_tracked()
     std::int64_t max_unacked = 0; // consumers × prefetch
     std::int64_t ready = 0;
     std::int64_t retrying = 0;
@@ -24,7 +23,7 @@ struct queue_status
     queue_count count{};
     std::int64_t missing = 0; // events that are neither done nor in the queue
     int empty_checks = 0;     // checks in a row in which the queue had neither messages nor consumers
-    std::int64_t lost = 0;    // missing in two checks in a row, so not merely just delivered
+    std::int64_t lost = 0;    // missing in two checks in a row, and so not merely being processed
 };
 
 // Lives on one executor.

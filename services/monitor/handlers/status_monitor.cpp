@@ -77,10 +77,10 @@ async::task<void> status_monitor::process_new_events()
     int rows = batch_size;
     const auto body = [&](db::transaction& tx) { return process_log_batch(tx, inbox_expected_from_, rows); };
     for (bool more = true; more;) {
-        log_batch step;
+        log_batch batch;
         std::string error;
         try {
-            step = co_await db_.transact(body);
+            batch = co_await db_.transact(body);
         }
         catch (const std::exception& failure) {
             if (!is_bad_event_error(failure))
@@ -97,7 +97,7 @@ async::task<void> status_monitor::process_new_events()
             rows = batch_size;
             continue;
         }
-        for (const auto& unlock : step.opened) {
+        for (const auto& unlock : batch.opened) {
             const metrics::labels course{{"course", std::to_string(unlock.course_id)}};
             auto& late = metrics::get_counter("coursegate_access_late_total",
                 "Videos unlocked for passed lessons later than the target", course);
@@ -107,7 +107,7 @@ async::task<void> status_monitor::process_new_events()
             if (unlock.seconds > static_cast<double>(target_.count()))
                 late.increment();
         }
-        more = step.more;
+        more = batch.more;
     }
 }
 

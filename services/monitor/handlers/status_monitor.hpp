@@ -32,10 +32,10 @@ private:
     http::client& web_;
     const std::string gateway_url_;
     const std::chrono::seconds target_;
-    // By then all daemons run the same version.
+    // Five minutes after our start an upgrade is over, so all daemons write inbox rows (see process_log_batch()).
     const base::time_point inbox_expected_from_ = base::now() + std::chrono::minutes(5);
     std::set<status_component> suspected_; // broken at the last check
-    std::set<std::int64_t> measured_;      // courses
+    std::set<std::int64_t> measured_;      // the courses that have latency metrics
     std::optional<base::time_point> db_down_since_;
 };
 

@@ -42,7 +42,7 @@ std::string format_seconds(double seconds, const context& ctx, const site::page_
 {
     return site::format_duration(
         std::chrono::duration_cast<base::duration>(std::chrono::duration<double>(seconds)), ctx.pages,
-        tr.seen_by);
+        tr.page_reader);
 }
 
 // The status of each component, with the start time of any outage.
@@ -54,14 +54,14 @@ nlohmann::json components_json(const status_history& history, const site::page_t
         if (label.part == status_component::bot && !history.has_bot)
             continue;
         nlohmann::json component{
-            {"name", tr.text(label.name)}, {"look", "open"}, {"state", tr.text(msg("operational"))}};
+            {"name", tr.text(label.name)}, {"state_class", "open"}, {"state", tr.text(msg("operational"))}};
         for (const auto& outage : history.outages)
             if (outage.part == label.part && !outage.ended_at) {
                 out["headline"] = tr.text(msg("Some systems are having problems"));
                 out["is_broken"] = true;
-                component["look"] = "failed";
+                component["state_class"] = "failed";
                 component["state"] = tr.text(msg("outage"));
-                component["meaning"] = tr.text(label.impact);
+                component["impact"] = tr.text(label.impact);
                 component["since"] =
                     tr.text(msg("since {since}"), {{"since", tr.format_time(outage.started_at)}});
             }
@@ -75,7 +75,7 @@ async::task<http::response> status_page(const context& ctx, http::request&, cons
     const auto history = co_await ctx.db.snapshot(load_status_history);
     const site::page_translator tr(ctx.pages, viewer);
     auto data = components_json(history, tr);
-    data["promise"] =
+    data["target_text"] =
         tr.text(msg("After you pass a lesson on Stepik, its video unlocks automatically, usually within "
                     "{target}."),
             {{"target", format_seconds(static_cast<double>(ctx.target.count()), ctx, tr)}});
@@ -84,39 +84,40 @@ async::task<http::response> status_page(const context& ctx, http::request&, cons
             {{"usual", format_seconds(std::max(1.0, *history.median_seconds), ctx, tr)}});
     auto past = nlohmann::json::array();
     for (const auto& outage : history.outages)
-        for (const auto& w : component_labels)
-            if (outage.part == w.part && outage.ended_at)
-                past.push_back({{"name", tr.text(w.name)}, {"when", tr.format_time(outage.started_at)},
+        for (const auto& label : component_labels)
+            if (outage.part == label.part && outage.ended_at)
+                past.push_back({{"name", tr.text(label.name)}, {"when", tr.format_time(outage.started_at)},
                     {"lasted",
                         site::format_duration(std::max<base::duration>(*outage.ended_at - outage.started_at,
                                                   std::chrono::minutes(1)),
-                            ctx.pages, tr.seen_by)}});
+                            ctx.pages, tr.page_reader)}});
     data["any_past"] = !past.empty();
     data["past"] = std::move(past);
-    co_return to_response(ctx.pages.render_content("status", data, tr.seen_by));
+    co_return to_response(ctx.pages.render_content("status", data, tr.page_reader));
 }
 
 async::task<http::response> uptime_check_route(const context& ctx, http::request&, const visitor&)
 {
-    const auto h = co_await ctx.db.snapshot(load_status_history);
+    const auto history = co_await ctx.db.snapshot(load_status_history);
     std::string broken;
-    for (const auto& o : h.outages)
-        if (!o.ended_at)
-            broken += std::string(base::name_of(o.part)) + " since " + base::to_iso8601(o.started_at) + "\n";
+    for (const auto& outage : history.outages)
+        if (!outage.ended_at)
+            broken += std::string(base::name_of(outage.part)) + " since " +
+                      base::to_iso8601(outage.started_at) + "\n";
     co_return http::response::text(broken.empty() ? 200 : 503, broken.empty() ? "works\n" : broken);
 }
 
 nlohmann::json canary_json(
     const context& ctx, const site::page_translator& tr, const std::optional<canary_result>& last)
 {
-    nlohmann::json out{{"look", "moving"}, {"when", ""}, {"state", tr.text(msg("not run yet"))}};
+    nlohmann::json out{{"state_class", "moving"}, {"when", ""}, {"state", tr.text(msg("not run yet"))}};
     if (!ctx.has_canary)
         out["state"] = tr.text(msg("not configured: set CANARY_STUDENT"));
     if (!last)
         return out;
     out["when"] = tr.text(msg("{ago}, took {took}"),
         {{"ago", tr.time_ago(last->ended_at)}, {"took", format_seconds(last->seconds, ctx, tr)}});
-    out["look"] = last->component.empty() ? "open" : "failed";
+    out["state_class"] = last->component.empty() ? "open" : "failed";
     out["state"] = last->component.empty()
                        ? tr.text(msg("check passed"))
                        : tr.text(msg("failed at: {component}"), {{"component", last->component}});
@@ -129,9 +130,9 @@ nlohmann::json queue_json(const site::page_translator& tr, const queue_status& q
     const auto pending = std::max(queue.count.unsettled, queue.ready + queue.retrying);
     const auto processed = std::max<std::int64_t>(
         0, queue.count.received - queue.count.dropped - queue.count.dead_lettered - pending);
-    return {{"name", queue.name}, {"came", tr.number(queue.count.received)},
+    return {{"name", queue.name}, {"received", tr.number(queue.count.received)},
         {"done", queue.is_counted ? tr.number(processed) : std::string("–")},
-        {"waits", tr.number(queue.ready + queue.retrying)}, {"dead", tr.number(queue.dead)},
+        {"queued", tr.number(queue.ready + queue.retrying)}, {"dead", tr.number(queue.dead)},
         {"dropped", queue.is_counted ? tr.number(queue.count.dropped) : std::string("–")},
         {"lost", queue.is_counted ? tr.number(queue.lost) : std::string("–")}, {"is_lost", queue.lost > 0}};
 }
@@ -152,27 +153,27 @@ std::vector<site::alert> outage_alerts(const status_history& history, const site
 // A section of web-gateway's Health page. Authors see only what is broken.
 async::task<http::response> health_page(const context& ctx, http::request&, const visitor& viewer)
 {
-    const auto may = site::rights_of(viewer);
+    const auto rights = site::rights_of(viewer);
     std::optional<canary_result> last;
     status_history history;
     const auto latencies = co_await ctx.db.snapshot([&](db::transaction& tx) {
         last = find_last_canary_result(tx);
         history = load_status_history(tx);
-        return may.sees_all ? load_unlock_latency(tx, ctx.target) : std::vector<unlock_latency>();
+        return rights.sees_all ? load_unlock_latency(tx, ctx.target) : std::vector<unlock_latency>();
     });
     const site::page_translator tr(ctx.pages, viewer);
     const auto seconds = [&](double s) { return format_seconds(s, ctx, tr); };
     nlohmann::json data;
     data["courses"] = data["queues"] = nlohmann::json::array();
     data["target"] = seconds(static_cast<double>(ctx.target.count()));
-    data["sees_all"] = may.sees_all;
+    data["sees_all"] = rights.sees_all;
     for (const auto& latency : latencies)
         data["courses"].push_back({{"course_title", latency.title}, {"videos", tr.number(latency.videos)},
             {"in_time",
                 tr.text(msg("{n} %"), {{"n", std::to_string(static_cast<int>(latency.in_time * 100))}})},
             {"p50", seconds(latency.p50)}, {"p95", seconds(latency.p95)}});
     data["no_courses"] = data["courses"].empty();
-    if (may.sees_all) {
+    if (rights.sees_all) {
         data["canary"] = canary_json(ctx, tr, last);
         for (const auto& q : ctx.queues.last_statuses()) {
             data["queues"].push_back(queue_json(tr, q));
@@ -186,7 +187,7 @@ async::task<http::response> health_page(const context& ctx, http::request&, cons
             {"lost", true, tr.text(msg("Messages were lost")), {}, {tr.text(msg("Queues")), "#queues"}});
     data["is_broken"] = !alerts.empty();
     data["alerts"] = site::alerts_json(std::move(alerts));
-    auto part = ctx.pages.render_content("health", data, tr.seen_by);
+    auto part = ctx.pages.render_content("health", data, tr.page_reader);
     part.is_wide = true;
     co_return to_response(part);
 }

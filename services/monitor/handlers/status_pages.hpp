@@ -1,5 +1,5 @@
-// /status for everybody, /status/indicator for programs that watch the site from outside, and /admin/health, a section of
-// the staff's Health page.
+// Serves /status for everybody, /status/indicator for external uptime checks, and /admin/health, a section of the
+// staff's Health page.
 #pragma once
 
 #include "coursegate/db/pool.hpp"

@@ -109,18 +109,18 @@ std::optional<http::headers> parse_collector_headers(std::string_view list)
 async::task<bool> export_traces(db::pool& db, http::client& web, const collector& destination)
 {
     const auto all =
-        co_await db.read_once([](db::transaction& tx) { return claim_unexported_traces(tx, max_traces); });
+        co_await db.read_once([](db::transaction& tx) { return list_unexported_traces(tx, max_traces); });
     if (all.empty())
         co_return false;
-    http::client_request sent;
-    sent.destination = http::destination::internal;
-    sent.method = "POST";
-    sent.url = destination.url + "/v1/traces";
-    sent.body = traces_json(all).dump();
-    sent.headers = parse_collector_headers(destination.headers.expose()).value();
-    sent.headers.set("Content-Type", "application/json");
-    const auto answered = co_await web.send(sent);
-    const int status = answered.has_value() ? answered->status : 0;
+    http::client_request request;
+    request.destination = http::destination::internal;
+    request.method = "POST";
+    request.url = destination.url + "/v1/traces";
+    request.body = traces_json(all).dump();
+    request.headers = parse_collector_headers(destination.headers.expose()).value();
+    request.headers.set("Content-Type", "application/json");
+    const auto response = co_await web.send(request);
+    const int status = response.has_value() ? response->status : 0;
     if (status == 0 || status == 429 || status >= 500)
         co_return false; // the collector is down or busy: send them again later
     if (status >= 300)

@@ -1,7 +1,7 @@
 // Exports passes as traces to an OpenTelemetry collector: one trace for each video that a pass has unlocked, with a
 // span for each stage. OTLP over HTTP in JSON.
 //
-// After a crash between sending and storing that, the collector gets the same traces again, under the same ids.
+// After a crash between sending traces and marking them as exported, they are sent again under the same ids.
 #pragma once
 
 #include "coursegate/base/secret.hpp"

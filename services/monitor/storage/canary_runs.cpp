@@ -13,9 +13,10 @@ namespace {
 
 constexpr std::string_view canary_service = "monitor";
 
+// Picks the course whose last run is oldest, unless a run that began in the last three minutes is still unfinished.
 // The run gets a lesson if its course has had none for $3 seconds. The lesson's video must need a new buyer: if the
 // student already has the group's code, Boomstream would not be called.
-constexpr db::statement insert_round{"monitor.insert_round", R"(
+constexpr db::statement insert_run{"monitor.insert_run", R"(
     insert into monitor.canary_runs (run_id, user_id, course_id, lesson_id)
     select $1, s.user_id, c.course_id, (select m.lesson_id from catalog.v_lesson_media m
         join learning.v_structure l using (course_id, lesson_id)
@@ -40,7 +41,7 @@ constexpr db::statement select_canary_missing{"monitor.select_canary_missing", R
     select not exists (select from accounts.v_emails e join accounts.v_students s using (user_id)
       join learning.v_enrollments n on n.stepik_user_id = s.stepik_user_id and n.left_at is null
       where lower(e.email) = lower($1) and not e.has_duplicate_email)
-    and exists (select from learning.v_course_health where last_good_sweep_at is not null) as is_nobody)"};
+    and exists (select from learning.v_course_health where last_good_sweep_at is not null) as is_missing)"};
 
 constexpr db::statement mark_opened{
     "monitor.mark_opened", "update monitor.canary_runs set opened_at = now() where run_id = $1"};
@@ -102,7 +103,7 @@ std::optional<canary_run> start_canary_run(
     canary_run out;
     out.run_id = base::new_uuid();
     const auto inserted =
-        tx.exec(insert_round, out.run_id, email, static_cast<std::int64_t>(unlock_interval.count()));
+        tx.exec(insert_run, out.run_id, email, static_cast<std::int64_t>(unlock_interval.count()));
     if (inserted.empty())
         return std::nullopt;
     out.user_id = db::get<base::uuid>(inserted[0], "user_id");
@@ -119,7 +120,7 @@ std::optional<canary_run> start_canary_run(
 
 bool is_canary_missing(db::transaction& tx, const std::string& email)
 {
-    return db::get<bool>(tx.exec(select_canary_missing, email)[0], "is_nobody");
+    return db::get<bool>(tx.exec(select_canary_missing, email)[0], "is_missing");
 }
 
 void unlock_canary_lesson(db::transaction& tx, const canary_run& run)

@@ -9,14 +9,14 @@ BOOST_DESCRIBE_STRUCT(outage, (), (part, started_at, ended_at))
 namespace {
 
 // A problem in one course concerns only its author; a component is broken when all courses have the problem. Two
-// failed runs of the canary student count too, whatever the daemons report. A cohort's date queues many grants that no
-// new pass or person has caused; they are not late while that queue moves.
+// failed runs of the canary student count too, whatever the daemons report. A cohort's unlock date queues many
+// grants at once; they do not count as late while some were confirmed in the last minute (`is_cohort_moving`).
 constexpr db::statement select_broken{"monitor.select_broken", R"(
     with canary as (select (array_agg(component order by started_at desc))[1] as component from (select component, started_at from monitor.canary_runs
         where ended_at > now() - interval '15 minutes' order by started_at desc limit 2) last
         having count(*) filter (where component <> '') = 2
-          and exists (select from catalog.v_course_titles where state = 'connected')), -- else it has nowhere to try again
-      asked as (select h.*, exists (select from access.v_grants g where g.course_id = h.course_id and g.priority = 'fresh'
+          and exists (select from catalog.v_course_titles where state = 'connected')), -- the canary needs a course
+      provider_health as (select h.*, exists (select from access.v_grants g where g.course_id = h.course_id and g.priority = 'fresh'
           and g.seen_at is null and g.confirmed_at > now() - interval '1 minute' offset 0) as is_cohort_moving
         from access.v_provider_health h join catalog.v_course_titles c using (course_id) where c.state = 'connected'),
       found (part, is_broken) as (values
@@ -24,13 +24,13 @@ constexpr db::statement select_broken{"monitor.select_broken", R"(
         from learning.v_course_health h join catalog.v_course_titles c using (course_id)
         where c.state = 'connected' and h.last_good_sweep_at is not null), false)),
       ('boomstream', exists (select from canary where component = 'boomstream')
-        or coalesce((select bool_and(not ok) or bool_or(circuit = 'open') from asked), false)),
+        or coalesce((select bool_and(not ok) or bool_or(circuit = 'open') from provider_health), false)),
       ('site', exists (select from canary where component = 'web-gateway')),
       ('bot', exists (select from telegram.v_bots)
         and not exists (select from pg_stat_activity where datname = current_database() and application_name = 'telegram-bot')),
       ('videos', exists (select from canary where component <> 'web-gateway')
-        or coalesce((select max(last_ok_at) < now() - interval '2 minutes' from asked), false)
-        or (select count(distinct user_id) >= 3 from access.v_grants join asked using (course_id) where asked.ok and priority = 'fresh'
+        or coalesce((select max(last_ok_at) < now() - interval '2 minutes' from provider_health), false)
+        or (select count(distinct user_id) >= 3 from access.v_grants join provider_health using (course_id) where provider_health.ok and priority = 'fresh'
           and (seen_at is not null or cause in ('manual', 'entitled') or not is_cohort_moving)
           and state in ('pending', 'requested') and queued_at < now() - $1::bigint * interval '1 second')))
     select part from found where is_broken)"};
@@ -51,7 +51,7 @@ constexpr db::statement select_outages{"monitor.select_outages",
 
 constexpr db::statement select_median{"monitor.select_median", R"(
     select exists (select from telegram.v_bots) as has_bot,
-      percentile_disc(0.5) within group (order by seconds) as usual_seconds
+      percentile_disc(0.5) within group (order by seconds) as median_seconds
     from monitor.recent_videos)"};
 
 constexpr db::statement select_latency{"monitor.select_latency", R"(
@@ -64,15 +64,15 @@ constexpr db::statement select_latency{"monitor.select_latency", R"(
 
 constexpr db::statement delete_old_videos{"monitor.delete_old_videos",
     "delete from monitor.grant_timings where confirmed_at < now() - interval '30 days'"};
-constexpr db::statement delete_old_rounds{"monitor.delete_old_rounds",
+constexpr db::statement delete_old_runs{"monitor.delete_old_runs",
     "delete from monitor.canary_runs where started_at < now() - interval '30 days'"};
 constexpr db::statement delete_old_outages{
     "monitor.delete_old_outages", "delete from monitor.outages where ended_at < now() - interval '30 days'"};
 // After a day the student has been reconciled many times, so the lost event no longer matters.
-constexpr db::statement delete_old_awaited{"monitor.delete_old_awaited",
+constexpr db::statement delete_old_pending_events{"monitor.delete_old_pending_events",
     "delete from monitor.pending_events where arrived_at < now() - interval '1 day' and dead_lettered_at is null"};
-constexpr db::statement delete_old_arrivals{
-    "monitor.delete_old_arrivals", "delete from monitor.queue_counts where hour < now() - interval '2 days'"};
+constexpr db::statement delete_old_queue_counts{"monitor.delete_old_queue_counts",
+    "delete from monitor.queue_counts where hour < now() - interval '2 days'"};
 
 } // namespace
 
@@ -107,7 +107,7 @@ status_history load_status_history(db::transaction& tx)
             out.outages.push_back(db::read<outage>(row));
     const auto median = tx.exec(select_median)[0];
     out.has_bot = db::get<bool>(median, "has_bot");
-    out.median_seconds = db::get_optional<double>(median, "usual_seconds");
+    out.median_seconds = db::get_optional<double>(median, "median_seconds");
     return out;
 }
 
@@ -123,8 +123,8 @@ std::vector<unlock_latency> load_unlock_latency(db::transaction& tx, std::chrono
 
 void purge_old_rows(db::transaction& tx)
 {
-    for (const auto* old : {&delete_old_videos, &delete_old_rounds, &delete_old_outages, &delete_old_awaited,
-             &delete_old_arrivals})
+    for (const auto* old : {&delete_old_videos, &delete_old_runs, &delete_old_outages,
+             &delete_old_pending_events, &delete_old_queue_counts})
         tx.exec(*old);
 }
 

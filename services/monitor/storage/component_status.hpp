@@ -52,7 +52,7 @@ struct unlock_latency
 };
 std::vector<unlock_latency> load_unlock_latency(db::transaction& tx, std::chrono::seconds target);
 
-// Deletes videos, runs and outages after 30 days, awaited events after a day, and arrivals after two days.
+// Deletes videos, runs and outages after 30 days, pending events after a day, and queue counts after two days.
 void purge_old_rows(db::transaction& tx);
 
 } // namespace coursegate::monitor

@@ -17,15 +17,16 @@ constexpr db::statement find_page_end{"monitor.find_page_end", R"(
           and xid < pg_snapshot_xmin(pg_current_snapshot()) order by xid, seq limit $3) page) counted
     order by counted.xid desc, seq desc limit 1)"};
 
-// The statements below take the same page.
+// In the statements below, $1 to $4 are the page's bounds in the log, as monitor.events_between() takes them.
 constexpr db::statement count_arrivals{"monitor.count_arrivals", R"(
     insert into monitor.queue_counts as a (queue, hour, received_count)
     select q.queue, date_trunc('hour', e.recorded_at), count(*) from monitor.events_between($1, $2, $3, $4) e
     join unnest($5::text[], $6::text[]) as q (queue, type) using (type) group by 1, 2
     on conflict (queue, hour) do update set received_count = a.received_count + excluded.received_count)"};
 
-// Whatever a course's first sweep finds may wait for long.
-constexpr db::statement await_work{"monitor.await_work", R"(
+// Records the events whose processing we expect to see. Backfill from a course's first sweep may wait long, and is
+// left out.
+constexpr db::statement insert_pending_work{"monitor.insert_pending_work", R"(
     insert into monitor.pending_events (event_id, queue, type, arrived_at, course_id, lesson_id, stepik_user_id, request_id)
     select (event->>'id')::uuid, queue, type, recorded_at, (data->>'course_id')::bigint, (data->>'lesson_id')::bigint,
       (data->>'stepik_user_id')::bigint, (data->>'request_id')::uuid
@@ -37,7 +38,7 @@ constexpr db::statement await_work{"monitor.await_work", R"(
       using (type)
     where data->>'backfill' is distinct from 'true' on conflict do nothing)"};
 
-constexpr db::statement await_inbox_rows{"monitor.await_inbox_rows", R"(
+constexpr db::statement insert_pending_inbox_events{"monitor.insert_pending_inbox_events", R"(
     insert into monitor.pending_events (event_id, queue, type, arrived_at)
     select (event->>'id')::uuid, queue, type, recorded_at from monitor.events_between($1, $2, $3, $4)
     join unnest($5::text[], $6::text[]) as q (queue, type) using (type) where recorded_at > $7::timestamptz
@@ -127,9 +128,10 @@ log_batch process_log_batch(db::transaction& tx, base::time_point inbox_expected
     };
     auto inbox_args = page_with(bindings_without_inbox);
     inbox_args.emplace_back(inbox_expected_from);
-    const auto results = tx.exec_batch("monitor.follow_log",
-        {{record_videos, page}, {record_notified, page}, {count_arrivals, page_with(all)}, {await_work, page},
-            {await_inbox_rows, inbox_args}, {advance_cursor, {xid, seq}}});
+    const auto results = tx.exec_batch(
+        "monitor.follow_log", {{record_videos, page}, {record_notified, page},
+                                  {count_arrivals, page_with(all)}, {insert_pending_work, page},
+                                  {insert_pending_inbox_events, inbox_args}, {advance_cursor, {xid, seq}}});
     for (const auto& r : results[0])
         out.opened.push_back({db::get<std::int64_t>(r, "course_id"), db::get<double>(r, "seconds")});
     return out;

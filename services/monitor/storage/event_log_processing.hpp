@@ -1,4 +1,4 @@
-// What monitor keeps of the event log: how many events came into which queue, whose work is awaited, and the videos
+// What monitor keeps of the event log: how many events entered each queue, which ones are pending, and the videos
 // that passes have unlocked.
 //
 // The cursor in the log advances in the transaction that stores these counts, so after a crash the same events are

@@ -35,7 +35,8 @@ constexpr db::statement delete_settled{"monitor.delete_settled", R"(
 constexpr db::statement delete_of_removed_queues{
     "monitor.delete_of_removed_queues", "delete from monitor.pending_events where queue <> all ($1::text[])"};
 
-// Here and in select_counts: a trace may take 3 seconds.
+// Assumes that the $2 oldest pending events of queue $1 are its dead letters. Here and in select_counts, an event has
+// 3 seconds to be processed before it counts.
 constexpr db::statement mark_dead_lettered{"monitor.mark_dead_lettered", R"(
     update monitor.pending_events set dead_lettered_at = now() where (event_id, queue) in (select event_id, queue from monitor.pending_events
       where queue = $1 and arrived_at < now() - interval '3 seconds' order by arrived_at limit $2))"};

@@ -21,7 +21,7 @@ constexpr db::statement update_exported{"monitor.update_exported",
 
 } // namespace
 
-std::vector<unlock_trace> claim_unexported_traces(db::transaction& tx, int limit)
+std::vector<unlock_trace> list_unexported_traces(db::transaction& tx, int limit)
 {
     return db::read_all<unlock_trace>(tx.exec(select_finished, limit));
 }

@@ -24,7 +24,7 @@ struct unlock_trace
     std::optional<base::time_point> notified_at{}; // nullopt: not notified within a minute
 };
 
-std::vector<unlock_trace> claim_unexported_traces(db::transaction& tx, int limit);
+std::vector<unlock_trace> list_unexported_traces(db::transaction& tx, int limit);
 void mark_traces_exported(db::transaction& tx, const std::vector<unlock_trace>& all);
 
 } // namespace coursegate::monitor

@@ -27,8 +27,8 @@ struct context
     std::string site_url{};              // the site's public URL
     std::int64_t gift_stars_a_day = 500; // the operator's ceiling for one bot
     // Renders the PDFs of certificates, away from the event loop.
-    std::shared_ptr<async::thread_pool> pdf_threads =
-        std::make_shared<async::thread_pool>(async::thread_pool_settings{"pdf", 1, 64, true});
+    std::shared_ptr<async::thread_pool> pdf_threads = std::make_shared<async::thread_pool>(
+        async::thread_pool_settings{.name = "pdf", .threads = 1, .queue = 64, .low_priority = true});
 };
 
 inline signing_context make_signing_context(const context& ctx)

@@ -10,7 +10,7 @@ namespace coursegate::sandbox {
 
 BOOST_DEFINE_ENUM_CLASS(submission_listing, listed, refused, filtered, delayed, misordered)
 
-// `rotating` takes the other three in turn.
+// How a list is written in JSON. `rotating` cycles through the other three shapes.
 BOOST_DEFINE_ENUM_CLASS(json_list_shape, array, item_list, item_object, rotating)
 
 // Which numbers are written as strings: some, as in the recorded responses, or all.

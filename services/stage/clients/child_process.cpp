@@ -21,6 +21,7 @@ namespace {
 constexpr std::chrono::milliseconds child_poll_interval{20};
 constexpr std::size_t max_stdout_bytes = 1 << 20;
 constexpr std::size_t max_stderr_bytes = 2'000;
+constexpr int pipe_capacity_bytes = 1 << 18;
 
 struct child_pipe
 {
@@ -38,11 +39,11 @@ struct child_pipe
     child_pipe(const child_pipe&) = delete;
     child_pipe& operator=(const child_pipe&) = delete;
 
-    // The daemon's end never blocks.
+    // Hands one end over to the daemon, non-blocking, and enlarges the pipe.
     int release_end(std::size_t end)
     {
         ::fcntl(ends.at(end), F_SETFL, O_NONBLOCK);
-        ::fcntl(ends.at(end), F_SETPIPE_SZ, 1 << 18);
+        ::fcntl(ends.at(end), F_SETPIPE_SZ, pipe_capacity_bytes);
         return std::exchange(ends.at(end), -1);
     }
 
@@ -84,7 +85,7 @@ std::string read_from_child(int descriptor)
 {
     std::string bytes;
     std::array<char, 16'384> buffer{};
-    while (bytes.size() < (1 << 18)) {
+    while (bytes.size() < std::size_t{pipe_capacity_bytes}) {
         const auto bytes_read = ::read(descriptor, buffer.data(), buffer.size());
         if (bytes_read <= 0)
             break;
@@ -170,7 +171,8 @@ bool child_process::has_ended()
         result_.is_timed_out = true;
         ::kill(pid_, SIGKILL);
     }
-    // The child can't do this itself: until exec() it is not dumpable, like the daemon, and its files belong to root.
+    // Makes the child the OOM killer's first victim. The child can't do this itself: until exec() it is not dumpable,
+    // like the daemon, and its files belong to root.
     if (pid_ > 0 && !is_first_oom_victim_)
         is_first_oom_victim_ =
             (std::ofstream("/proc/" + std::to_string(pid_) + "/oom_score_adj") << "1000" << std::flush)
@@ -179,7 +181,7 @@ bool child_process::has_ended()
     result_.output.resize(std::min(result_.output.size(), max_stdout_bytes));
     result_.errors += read_from_child(errors_);
     if (result_.errors.size() > max_stderr_bytes) {
-        // Whole lines only: a caller could not find and hide half a key.
+        // Drops whole lines, because a caller could not redact a stream key that is cut in half.
         const auto line_end = result_.errors.find('\n', result_.errors.size() - max_stderr_bytes);
         result_.errors.erase(0, line_end == std::string::npos ? line_end : line_end + 1);
     }

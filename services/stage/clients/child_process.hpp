@@ -1,5 +1,5 @@
-// Runs ffmpeg or ffprobe beside the event loop. The program gets no setting and no descriptor of the daemon, and
-// the kernel kills the program when the daemon dies.
+// Runs ffmpeg or ffprobe beside the event loop. The program inherits neither the daemon's environment nor its
+// descriptors, and the kernel kills the program when the daemon dies.
 #pragma once
 
 #include "coursegate/async/task.hpp"
@@ -22,8 +22,9 @@ struct process_result
     bool is_ok() const { return status == 0; }
 };
 
-// Every program has these limits, because its input chooses its cost. Above `memory_bytes` its allocations fail, and
-// after either time it is killed. If the service runs out of memory, the kernel kills programs before the daemon.
+// Every program has these limits, because untrusted input decides how much work it does. Above `memory_bytes` its
+// allocations fail, and after `time` or `processor_time` it is killed. If the service runs out of memory, the kernel
+// kills programs before the daemon.
 struct process_limits
 {
     std::chrono::seconds time{10};
@@ -46,7 +47,7 @@ public:
     // Writes to standard input. False: the program has closed its input, or has not read the bytes in time.
     async::task<bool> write(std::string_view bytes, std::chrono::milliseconds timeout);
 
-    // Never waits. Also empties the program's output pipes and enforces its time, so call it regularly.
+    // Never waits. Also empties the program's output pipes and enforces its time limit, so call it regularly.
     bool has_ended();
 
     // Closes standard input and waits for the end. After `timeout` the program is killed.

@@ -17,7 +17,7 @@
 namespace coursegate::stage {
 namespace {
 
-// Live streams go first, but a busy machine must not starve the concatenation.
+// Live streams have priority, but a busy machine must not starve the concatenation.
 constexpr int concat_niceness = 5;
 constexpr std::chrono::hours concat_step_timeout(12);
 constexpr std::size_t concat_memory_bytes = 512 << 20;
@@ -196,8 +196,8 @@ bool ran_out_of_disk(const process_result& run)
     return run.errors.find("No space left") != std::string::npos;
 }
 
-// The segment is not at fault, and a skipped segment would be deleted. A decoder without memory drops frames, and
-// ffmpeg may still end with 0.
+// Such a failure must not skip the segment, because skipped segments are deleted. A decoder without memory drops
+// frames, and ffmpeg may still end with 0.
 bool ran_out_of_resources(const process_result& run)
 {
     const auto errors_contain = [&](const char* text) { return run.errors.find(text) != std::string::npos; };
@@ -211,7 +211,7 @@ concat_result concat_failure(const process_result& run)
         fmt::format("exit code {}: {}", run.status, run.errors)};
 }
 
-// Processor time follows the input's size, because a few bytes can claim to be hours of video.
+// The CPU limit depends on the input's size, because a few bytes can claim to be hours of video.
 async::task<process_result> run_ffmpeg_command(ffmpeg_command line, std::uintmax_t input_bytes)
 {
     const std::chrono::seconds processor_time(60 + input_bytes / bytes_per_processor_second);
@@ -219,7 +219,8 @@ async::task<process_result> run_ffmpeg_command(ffmpeg_command line, std::uintmax
         {concat_step_timeout, processor_time, concat_memory_bytes, concat_niceness});
 }
 
-// Only keyframes are decoded: the format changes nowhere else, and all frames would take many minutes an hour.
+// Only keyframes are decoded: the format can change only there, and decoding every frame would take many minutes per
+// hour of video.
 ffmpeg_command list_keyframes_command(const std::string& stem)
 {
     ffmpeg_command line;
@@ -237,7 +238,7 @@ struct join_attempt
 async::task<join_attempt> check_recording(
     concat_result result, std::string stem, frame_size size, double min_seconds)
 {
-    const concat_input joined{stem + ".mp4", {0, 1e6}, std::filesystem::file_size(stem + ".mp4")};
+    const concat_input joined{stem + ".mp4", whole_file, std::filesystem::file_size(stem + ".mp4")};
     // The playlist's length proves nothing: it also counts frames that ffmpeg has squeezed into one instant.
     const auto probe = co_await run_ffmpeg_command(ffprobe_command(joined), joined.bytes);
     const auto probed = parse_ffprobe_output(joined, probe.output);
@@ -251,7 +252,7 @@ async::task<join_attempt> check_recording(
     else
         co_return join_attempt{result};
     result.problem = recording_problem::broken;
-    co_return join_attempt{result, true};
+    co_return join_attempt{.result = result, .has_failed_check = true};
 }
 
 async::task<join_attempt> join_and_check(
@@ -308,7 +309,8 @@ async::task<concat_result> concat_segments(
             ++unreadable;
     }
     if (readable.empty())
-        co_return concat_result{recording_problem::nothing, "", 0, unreadable};
+        co_return concat_result{
+            .problem = recording_problem::nothing, .detail = "", .skipped_segment_count = unreadable};
     auto attempt = co_await join_and_check(readable, stem, skips_failures);
     if (attempt.has_failed_check &&
         attempt.result.reencoded_segment_count + attempt.result.skipped_segment_count < std::ssize(readable))

@@ -34,9 +34,10 @@ struct concat_result
     int reencoded_segment_count = 0;
 };
 
-// Writes `<stem>.mp4` and `<stem>.m3u8`, and work files beside them; changes no input. The largest input sets size and
-// sound, and only inputs that differ from it are encoded. A segment that ffprobe can't read is skipped. A segment that
-// ffmpeg fails on ends the concatenation, as the cause may pass, unless `skips_failures`.
+// Writes `<stem>.mp4` and `<stem>.m3u8`, and work files beside them; changes no input. The largest input sets the frame
+// size and audio format, and only inputs that differ from it are re-encoded. A segment that ffprobe can't read is
+// skipped. A segment that ffmpeg fails on ends the concatenation, as the cause may be temporary, unless
+// `skips_failures`.
 //
 // Success means that the inputs may be deleted: the result is as long as their video, and each of its keyframes decodes
 // in one format that browsers play. If copying does not achieve that, all video is encoded.

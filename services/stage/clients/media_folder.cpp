@@ -14,7 +14,7 @@
 namespace coursegate::stage {
 namespace {
 
-constexpr double segment_close_seconds = 15; // the origin drops a silent encoder after 10
+constexpr double segment_close_seconds = 15; // the origin drops a silent encoder after 10 s
 
 void flush_to_disk(const std::filesystem::path& file)
 {
@@ -39,13 +39,14 @@ std::vector<recorded_segment> list_recorded_segments(const std::filesystem::path
     for (const auto& entry : std::filesystem::directory_iterator(media_dir / "pieces")) {
         const auto name = entry.path().filename().string();
         const auto show_id = base::parse_uuid(name.substr(0, id_length));
-        struct stat facts = {};
-        if (!show_id || !name.ends_with(".flv") || ::lstat(entry.path().c_str(), &facts) != 0 ||
-            !S_ISREG(facts.st_mode))
+        struct stat file_status = {};
+        if (!show_id || !name.ends_with(".flv") || ::lstat(entry.path().c_str(), &file_status) != 0 ||
+            !S_ISREG(file_status.st_mode))
             continue;
         const time_span written{static_cast<double>(std::strtoll(name.c_str() + id_length + 1, nullptr, 10)),
-            static_cast<double>(facts.st_mtim.tv_sec) + static_cast<double>(facts.st_mtim.tv_nsec) / 1e9};
-        out.push_back({entry.path(), *show_id, written, static_cast<std::uintmax_t>(facts.st_size),
+            static_cast<double>(file_status.st_mtim.tv_sec) +
+                static_cast<double>(file_status.st_mtim.tv_nsec) / 1e9};
+        out.push_back({entry.path(), *show_id, written, static_cast<std::uintmax_t>(file_status.st_size),
             now.count() - written.ends < segment_close_seconds});
     }
     std::sort(out.begin(), out.end(),
@@ -61,8 +62,8 @@ std::vector<base::uuid> shows_with_large_segments(
     for (const auto& folder : std::filesystem::directory_iterator(media_dir / "hls", ignored)) {
         std::uintmax_t bytes = 0;
         for (const auto& file : std::filesystem::directory_iterator(folder.path(), ignored))
-            if (struct stat facts = {}; ::lstat(file.path().c_str(), &facts) == 0)
-                bytes += static_cast<std::uintmax_t>(facts.st_size);
+            if (struct stat file_status = {}; ::lstat(file.path().c_str(), &file_status) == 0)
+                bytes += static_cast<std::uintmax_t>(file_status.st_size);
         const auto show_id = base::parse_uuid(folder.path().filename().string());
         if (show_id && bytes > max_bytes)
             out.push_back(*show_id);

@@ -8,7 +8,7 @@
 namespace coursegate::stage {
 namespace {
 
-// No circuit breaker: an origin that is back has to be seen at once.
+// No circuit breaker, so that the origin's recovery is noticed at once.
 http::client_settings origin_client_settings()
 {
     http::client_settings out;

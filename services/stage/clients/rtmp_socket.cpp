@@ -13,7 +13,8 @@ async::task<void> rtmp_socket::accept_tls(asio::ssl::context& tls)
     co_await tls_.emplace(socket_, tls).async_handshake(asio::ssl::stream_base::server, asio::use_awaitable);
 }
 
-// nginx echoes the first packet, so the second one is known without waiting.
+// The client's second handshake packet has to echo the server's first. nginx's first echoes ours, so both of ours are
+// zeros and are sent at once.
 async::task<void> rtmp_socket::connect_to_origin(unsigned short port)
 {
     co_await socket_.async_connect({asio::ip::address_v4::loopback(), port}, asio::use_awaitable);

@@ -18,7 +18,7 @@ using site::visitor;
 struct stage_settings
 {
     site::inner_settings inner;
-    int gate_port = 0;        // the origin and the edges call this port
+    int gate_port = 0;        // MEDIA_CALLBACK_PORT, for the origin and the edges
     base::secret media_token; // in the header X-Media-Token of all calls between stage, origin and edges
     int devices_per_ticket = 1;
     std::string site_url;   // the site's public URL

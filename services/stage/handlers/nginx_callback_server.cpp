@@ -4,11 +4,11 @@ namespace coursegate::stage {
 namespace {
 
 async::task<http::response> require_token_and_handle(
-    const base::secret& token, const http::handler& use, http::request& request)
+    const base::secret& token, const http::handler& next_handler, http::request& request)
 {
     if (!base::equal_in_constant_time(request.headers.get("X-Media-Token").value_or(""), token.expose()))
         co_return http::response::error(401, "unauthorized", "X-Media-Token does not match MEDIA_TOKEN.");
-    co_return co_await use(request);
+    co_return co_await next_handler(request);
 }
 
 } // namespace

@@ -13,7 +13,7 @@ budget::settings stepik_budget(double per_second, int limit, std::string holder)
     out.per_second = per_second;
     out.max_concurrent = out.max_concurrent_total = limit;
     out.recovery = std::chrono::minutes(10);
-    out.priorities.resize(3); // in the order of the enum
+    out.priorities.resize(3); // indexed by stepik::call_priority
     out.priorities[0].name = "sweep";
     // Well below 30 s: a queue that makes no progress for that long makes the daemon unready.
     out.priorities[0].max_wait = seconds(15);

@@ -22,8 +22,8 @@ struct lesson_steps
 // The steps not yet passed in lessons that the student has begun. Only those steps can hold back a pass.
 std::vector<step_result> unpassed_steps(const std::vector<step_result>& row);
 
-// `listed_at`: an earlier sync of the row that listed the same steps. `lessons`: the lessons that lack one of the
-// row's open steps.
+// `listed_at`: when an earlier read of the row listed the same steps. `lessons`: the lessons whose structure lacks one
+// of the row's unpassed steps.
 newer_lessons lessons_changed_since(const std::vector<step_result>& row,
     std::optional<base::time_point> listed_at, const std::map<std::int64_t, lesson_steps>& lessons);
 

@@ -15,8 +15,8 @@ constexpr int min_failures_to_report = 3;
 constexpr std::chrono::minutes max_harmless_delay{3}; // by Stepik's rate limit
 constexpr std::size_t max_steps_listed = 5;
 
-// What counts is when the students were last read, however busy the sweep is. A page takes a second of the sweeps' half
-// of the default budget, which several courses share.
+// The extra time that a running sweep gets before it is overdue: 3 minutes, and 10 s for each page. At the default rate
+// a page takes one second, but several courses share the budget.
 std::chrono::seconds time_for_running_sweep(const connection_facts& facts)
 {
     return std::chrono::seconds(facts.sweep_running ? 180 + 10 * std::int64_t{facts.expected_pages} : 0);
@@ -31,8 +31,8 @@ bool lacks_gradebook(const connection_facts& facts)
 
 std::chrono::seconds sweep_overdue_by(const connection_facts& facts, base::time_point now)
 {
-    const bool has_key = facts.token == token_state::ok || facts.token == token_state::unknown;
-    if (facts.is_paused || !has_key || !facts.course_found || lacks_gradebook(facts))
+    const bool has_usable_credentials = facts.token == token_state::ok || facts.token == token_state::unknown;
+    if (facts.is_paused || !has_usable_credentials || !facts.course_found || lacks_gradebook(facts))
         return std::chrono::seconds(0);
     const auto since = facts.last_good_sweep_at.value_or(facts.connected_at) + facts.sweep_every +
                        time_for_running_sweep(facts);
@@ -86,7 +86,7 @@ void add_access_problems(const connection_facts& facts, std::vector<problem>& ou
         out.push_back({"learners_not_visible",
             {msg("The owner of the Stepik application cannot view the student list, so students cannot be "
                  "matched by email. Add the owner to the course staff on Stepik.")},
-            false});
+            /*blocking=*/false});
 }
 
 void add_sync_problems(const connection_facts& facts, base::time_point now, std::vector<problem>& out)
@@ -100,7 +100,8 @@ void add_sync_problems(const connection_facts& facts, base::time_point now, std:
         out.push_back({"rate_limited",
             {msg("The Stepik rate limit was reached. Sync resumes {when}."), {},
                 {{"when", *facts.rate_limited_until}}},
-            sweep_overdue_by(facts, now) + (*facts.rate_limited_until - now) > max_harmless_delay});
+            /*blocking=*/sweep_overdue_by(facts, now) + (*facts.rate_limited_until - now) >
+                max_harmless_delay});
     if (facts.structure_synced_at && facts.lessons == 0)
         out.push_back({"structure_empty",
             {msg("Stepik shows no lessons in this course. Check that the course has lessons and that the "
@@ -160,9 +161,10 @@ void add_content_problems(const connection_facts& facts, std::vector<problem>& o
                 msg("The owner of the Stepik application cannot view the steps of {n} lessons, so we cannot "
                     "tell whether they have tasks."),
                 facts.unreadable_lessons},
-            false});
-    if (!facts.ungraded_step_ids.empty())
-        out.push_back({"steps_without_grades", missing_steps_message(facts.ungraded_step_ids), false});
+            /*blocking=*/false});
+    if (!facts.ungraded_steps.empty())
+        out.push_back(
+            {"steps_without_grades", missing_steps_message(facts.ungraded_steps), /*blocking=*/false});
     if (facts.skipped_rows > 0)
         out.push_back({"rows_skipped",
             {msg("{n} row of the Stepik gradebook could not be read during the last sync. All other "
@@ -170,7 +172,7 @@ void add_content_problems(const connection_facts& facts, std::vector<problem>& o
                 msg("{n} rows of the Stepik gradebook could not be read during the last sync. All other "
                     "students are up to date."),
                 facts.skipped_rows},
-            false});
+            /*blocking=*/false});
 }
 
 } // namespace
@@ -180,7 +182,7 @@ std::vector<problem> diagnose_connection(const connection_facts& facts, base::ti
     if (facts.is_paused)
         return {{"paused",
             {msg("The course is paused. Progress will not sync until you resume it in the course settings.")},
-            false}};
+            /*blocking=*/false}};
     std::vector<problem> out;
     add_access_problems(facts, out);
     add_sync_problems(facts, now, out);

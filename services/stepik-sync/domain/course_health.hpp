@@ -1,9 +1,9 @@
 // Turns the facts about a course's connection to Stepik into problems, each with a message for the author.
 //
-// A student whose last three reads have failed, or whose token is paused, is reported after three minutes
-// (`stepik_incomplete`). So are an unreadable row, an account whose lookup by email fails, and a structure whose last
-// three syncs have failed. An event that has waited three minutes for the broker is `sweeps_late`. So is a running
-// sweep that has exceeded an allowance for its number of pages.
+// Other problems are raised outside this file. A student whose last three reads have failed, or whose token is paused,
+// is reported after three minutes (`stepik_incomplete`). So are an unreadable row, an account whose lookup by email
+// fails, and a structure whose last three syncs have failed. An event that has waited three minutes for the broker is
+// `sweeps_late`. So is a running sweep that has exceeded an allowance for its number of pages.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -49,7 +49,7 @@ struct connection_facts
     int token_failures = 0;              // consecutive failed syncs with students' tokens
     std::string token_error;             // of the last such sync
     std::optional<bool> can_view_grades; // whether Stepik responded to the last request for them
-    std::optional<bool> has_learners_group; // learners_group is not null
+    std::optional<bool> has_learners_group; // false: the application cannot view the student list
     int failed_calls = 0;                   // in a row
     std::optional<base::time_point> failing_since;
     std::optional<base::time_point> rate_limited_until;
@@ -59,14 +59,14 @@ struct connection_facts
     std::optional<base::time_point> structure_synced_at;
     bool sweep_running = false; // a sweep runs and makes progress
     std::chrono::seconds sweep_every{300};
-    std::optional<int> learners_count; // as the course says
+    std::optional<int> learners_count; // as Stepik's course object says
     int students = 0;                  // as the last complete sweep found
     int expected_pages = 0;            // of the gradebook, by learners_count
     int lessons = 0;                   // in the course, as last read
     int unreadable_lessons = 0;
-    int skipped_rows = 0;                       // of the last successful sweep
-    std::vector<absent_step> ungraded_step_ids; // in the structure, in no student's grades
-    int unconfirmed_absences = 0;               // students who vanished from the gradebook together
+    int skipped_rows = 0;                    // of the last successful sweep
+    std::vector<absent_step> ungraded_steps; // tasks that are disabled, or in no student's grades
+    int unconfirmed_absences = 0;            // students who vanished from the gradebook together
 };
 
 struct problem

@@ -21,7 +21,7 @@ std::map<std::int64_t, int> compare_modules(const known_structure& stored_struct
     structure_change& out)
 {
     std::map<std::int64_t, int> module_position;
-    for (const auto& section : out.now.modules) {
+    for (const auto& section : out.current.modules) {
         module_position[section.id] = section.position;
         const auto stored_module = modules_before.find(section.id);
         out.differs |= stored_module == modules_before.end() ||
@@ -42,7 +42,7 @@ void compare_steps(const known_structure& stored_structure,
     const std::set<std::int64_t>& present_lessons, structure_change& out)
 {
     std::set<std::int64_t> present_steps;
-    for (const auto& lesson : out.now.lessons)
+    for (const auto& lesson : out.current.lessons)
         for (const auto& step : lesson.steps) {
             present_steps.insert(step.id);
             const auto stored_step = known_steps.find(step.id);
@@ -69,11 +69,11 @@ void keep_known_details(const std::map<std::int64_t, const known_step*>& known_s
 {
     const known_step unknown{.block = "unknown"};
     const auto found = known_steps.find(step.id);
-    const auto& was = found == known_steps.end() ? unknown : *found->second;
-    step.block = was.block;
-    step.is_enabled = was.is_enabled;
-    step.is_reviewed = was.is_reviewed;
-    step.max_submissions = was.max_submissions;
+    const auto& stored = found == known_steps.end() ? unknown : *found->second;
+    step.block = stored.block;
+    step.is_enabled = stored.is_enabled;
+    step.is_reviewed = stored.is_reviewed;
+    step.max_submissions = stored.max_submissions;
 }
 
 } // namespace
@@ -82,7 +82,7 @@ structure_change diff_structure(const known_structure& stored_structure, const s
     const std::set<std::int64_t>& seen_in_grades)
 {
     structure_change out;
-    out.now = snapshot.structure;
+    out.current = snapshot.structure;
 
     std::map<std::int64_t, const known_lesson*> lessons_before;
     for (const auto& lesson : stored_structure.lessons)
@@ -102,7 +102,7 @@ structure_change diff_structure(const known_structure& stored_structure, const s
 
     // Lessons in the snapshot
     std::set<std::int64_t> present;
-    for (auto& lesson : out.now.lessons) {
+    for (auto& lesson : out.current.lessons) {
         present.insert(lesson.id);
         const auto found = lessons_before.find(lesson.id);
         const known_lesson* stored_lesson = found == lessons_before.end() ? nullptr : found->second;
@@ -144,7 +144,7 @@ structure_change diff_structure(const known_structure& stored_structure, const s
     }
 
     compare_steps(stored_structure, known_steps, present, out);
-    for (const auto& lesson : out.now.lessons)
+    for (const auto& lesson : out.current.lessons)
         if (lesson.gradable_steps() == 0)
             out.lessons_without_tasks.push_back(lesson.id);
 

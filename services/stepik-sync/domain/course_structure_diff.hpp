@@ -17,7 +17,7 @@ struct course_step
 {
     std::int64_t id = 0;
     int position = 0;
-    std::string block; // empty: Stepik did not give the step
+    std::string block; // the step's type, such as "choice"; empty: Stepik did not return the step
     bool gradable = false;
     bool is_enabled = true; // a disabled task still counts in gradable_steps(), but is not required
     bool is_reviewed = false;
@@ -58,7 +58,7 @@ struct structure_snapshot
 {
     course_structure structure;
     std::set<std::int64_t> skipped_modules; // listed by the course but unreadable: the stored data stays
-    bool units_incomplete = false;          // some unit was unreadable: no lesson can be called vanished
+    bool units_incomplete = false;          // some unit was unreadable: no lesson counts as removed
 };
 
 // What is stored of a course.
@@ -87,7 +87,7 @@ struct known_step
 };
 struct known_structure
 {
-    std::vector<course_module> modules; // not vanished
+    std::vector<course_module> modules; // without the removed ones
     std::vector<known_lesson> lessons;
     std::vector<known_step> steps;
 };
@@ -95,7 +95,7 @@ struct known_structure
 // What to write. Nothing is ever deleted: progress and grants name these ids.
 struct structure_change
 {
-    course_structure now;              // modules and lessons to store; opaque lessons keep their known steps
+    course_structure current;          // modules and lessons to store; opaque lessons keep their known steps
     std::vector<std::int64_t> added;   // lessons, ascending
     std::vector<std::int64_t> moved;   // in another module, or at another position
     std::vector<std::int64_t> removed; // lessons gone from the course

@@ -1,4 +1,5 @@
-// How a course finds the students who have begun to work. Each course takes the way with the fewest calls for one round.
+// How a course finds the students who have begun to work. Each course uses the method that needs the fewest calls to
+// cover all its students once.
 #pragma once
 
 #include "coursegate/base/enums.hpp"
@@ -28,13 +29,13 @@ struct course_size
 
 discovery_method cheapest_discovery(const course_size& course);
 
-// A submission is only a hint, and Stepik may refuse, filter or delay the lists. So they are compared with the passes that we
-// find in other ways.
+// A submission is only a hint, and Stepik may refuse, filter or delay the lists. So they are compared with the passes
+// that we find in other ways.
 struct hint_evidence
 {
     int hits = 0;
     int misses = 0;
-    bool is_outage = false; // the miss is a call that failed for a passing reason
+    bool is_outage = false; // the miss is a call that failed with a transient error
 };
 
 // The score rises if more than a third of the evidence is misses.

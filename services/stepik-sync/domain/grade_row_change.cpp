@@ -6,7 +6,7 @@ row_change classify_row_change(const grade_row& row, const known_row* stored_row
 {
     if (stored_row == nullptr)
         return row_change::appeared;
-    // Two syncs may arrive out of order (a sweep's page and a "Refresh progress").
+    // Two reads may arrive out of order (a sweep's page and a "Refresh progress").
     if (read_at <= stored_row->last_read_at)
         return row_change::older;
     if (stored_row->results_digest != row.results_digest || stored_row->has_left ||

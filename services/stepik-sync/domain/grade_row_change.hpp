@@ -16,7 +16,7 @@ using namespace stepik; // rows and results, and the client that reads them
 // What is stored of a row.
 struct known_row
 {
-    std::optional<digest> results_digest; // nullopt: a decision is outstanding
+    std::optional<digest> results_digest; // nullopt: the row must be evaluated again
     std::optional<base::time_point> last_viewed;
     base::time_point last_read_at{};
     bool has_left = false;
@@ -29,7 +29,7 @@ enum class row_change
     unchanged, // only last_read_at moves
     viewed,    // only last_viewed changed; the results are the same
     changed,   // results differ or are undecided, the student came back, or is_teacher changed
-    older,     // a newer sync is already stored: ignore this sync
+    older,     // a later read is already stored: ignore this one
 };
 
 row_change classify_row_change(const grade_row& row, const known_row* stored_row, base::time_point read_at);

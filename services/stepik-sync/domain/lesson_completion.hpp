@@ -26,8 +26,8 @@ struct lesson_state
     int steps_passed = 0;
     int steps_total = 0;
     std::vector<std::int64_t> missing_steps; // ids, ascending
-    // The pass lies in (earliest_passed_at, latest_passed_at]; seen_at is the sync that showed it. Also set while the decision
-    // is delayed.
+    // The pass lies in (earliest_passed_at, latest_passed_at]; seen_at is the sync that showed it. Also set while the
+    // decision is delayed.
     std::optional<base::time_point> earliest_passed_at;
     std::optional<base::time_point> latest_passed_at;
     std::optional<base::time_point> seen_at;
@@ -57,9 +57,9 @@ using newer_lessons = std::map<std::int64_t, current_lesson>;
 struct read_context
 {
     base::time_point read_at{};
-    std::optional<base::time_point> previous; // the previous sync of this row
+    std::optional<base::time_point> previous; // when this row was read before
     std::optional<base::time_point> last_viewed;
-    bool backfill = false; // by the course's first sweep
+    bool backfill = false; // the row's passes may be old: see storage/gradebook_row_writer.hpp
 };
 
 struct lesson_change

@@ -15,7 +15,8 @@ constexpr double unannounced_weight = 10;
 constexpr double awaited_head_start = 1e12; // more than any weighted time
 constexpr double background_share = 0.05;
 constexpr double open_page_weight = 0.25; // a forgotten tab must not delay students who are working
-// Below ten seconds, the longest time for which a page shows how fast a lesson opened.
+// The poll interval of an inactive student with a page open. It stays below ten seconds, because a page reports how
+// fast a lesson unlocked only if it took less than that.
 constexpr double open_page_seconds = 8;
 // If Stepik is too slow for even half of the budget, active students still get every fourth call.
 constexpr int max_discovery_calls_in_a_row = 3;
@@ -80,8 +81,8 @@ struct call_planner
             return true;
         if (course.discovery != discovery_method::submissions)
             return add_inactive_poll_of(course);
-        return std::ranges::any_of(
-            course.due_lessons, [&](std::int64_t id) { return add_poll({course.course_id, {}, id}); });
+        return std::ranges::any_of(course.due_lessons,
+            [&](std::int64_t id) { return add_poll({.course_id = course.course_id, .lesson_id = id}); });
     }
 
     bool add_background_call_of(const course_demand& course)
@@ -150,8 +151,8 @@ struct call_planner
         return true;
     }
 
-    // Discovery and active students alternate. Credit is left over when unplanned calls, such as students' own requests, have
-    // used part of the budget. Then discovery gets extra turns, so that its half stays whole.
+    // Discovery and active students alternate. Credit is left over when unplanned calls, such as students' own
+    // requests, have used part of the budget. Then discovery gets extra turns, so that its half stays whole.
     bool add_due_call()
     {
         const int in_a_row = plan.rotation.discovery_calls_in_a_row;

@@ -1,8 +1,8 @@
 // The polling policy: when a course is swept, and which calls to Stepik are made next.
 //
-// The budget has three shares. Half of it discovers students who have begun to work (discovery.hpp). A twentieth reads in
-// the background whatever discovery leaves out: for the statistics, and in case a hint is missing. The rest reads active
-// students one by one. Discovery and active students may use what the others leave.
+// The budget has three shares. Half of it discovers students who have begun to work (discovery.hpp). A twentieth reads
+// in the background whatever discovery leaves out: for the statistics, and in case a hint is missing. The rest reads
+// active students one by one. Discovery and active students may use what the others leave.
 // Within a share the courses take turns. A student's own request is not planned here, because it
 // goes ahead of all planned calls (clients/call_priorities.hpp).
 //
@@ -18,7 +18,7 @@
 namespace coursegate::stepik_sync {
 
 inline constexpr int active_seconds = 600;     // a student is active for this long after a change or a visit
-inline constexpr int min_poll_seconds = 3;     // between two syncs of a student
+inline constexpr int min_poll_seconds = 3;     // between two reads of a student
 inline constexpr int idle_sweep_seconds = 300; // between two sweeps of a course where nothing happens
 
 inline constexpr int min_round_seconds = 20; // between two reads of a lesson, or of an inactive student
@@ -29,9 +29,10 @@ inline constexpr int enrollment_check_seconds = 12 * 3600;
 // change of a student's results, whichever is later. An explicit `setting` wins.
 int sweep_interval(std::optional<int> setting, double idle_for);
 
-// Where no sweep reads them, how many times less often an inactive student is read when calls are short: 1 in the first hour,
-// 5 after a day, 13 after a week, and at most 100. It is a tenth of that for a student whose pass no submission will
-// announce. With a fixed sweep interval, it stretches that interval, but not beyond idle_sweep_seconds.
+// The factor by which an inactive student is polled less often when the budget is tight, in a course whose sweeps do
+// not read them: 1 in the first hour, 5 after a day, 13 after a week, and at most 100. It is a tenth of that for a
+// student whose pass no submission will announce. With a fixed sweep interval, it multiplies that interval, up to
+// idle_sweep_seconds.
 double inactive_backoff(double idle_for, bool has_solved_last_task = false);
 
 // A student who is active, or who has one of our pages open.
@@ -71,7 +72,7 @@ struct polling_budget
     int available_polls() const;
 };
 
-// What one plan hands to the next. A new leader starts with the defaults.
+// The round-robin state that one plan hands to the next. A new leader starts with the defaults.
 struct polling_rotation
 {
     double planned_at = 0;
@@ -83,6 +84,7 @@ struct polling_rotation
     std::int64_t last_background_course = 0;
 };
 
+// A poll of one student, a poll of one lesson's submissions, or, with neither id, a page of a sweep.
 struct planned_call
 {
     std::int64_t course_id = 0;
@@ -103,7 +105,7 @@ struct polling_plan
 polling_plan plan_calls(const std::vector<course_demand>& courses, const polling_budget& budget,
     const polling_rotation& rotation, double now);
 
-// How long after `plan` another plan would find nothing to do in `courses`, at most `limit`.
+// The time until a call in `courses` that `plan` does not include becomes due, at most `limit`.
 double seconds_until_next_call(
     const std::vector<course_demand>& courses, const polling_plan& plan, double limit);
 

@@ -1,5 +1,5 @@
-// Decides when a course's progress is read with students' own tokens instead of the gradebook. The way back needs no
-// rule: one complete sync of the gradebook makes it the source again.
+// Decides when a course's progress is read with students' own tokens instead of the gradebook. One successful sweep of
+// the gradebook switches the course back.
 #pragma once
 
 #include <chrono>
@@ -19,11 +19,11 @@ struct gradebook_denial
 inline constexpr std::chrono::minutes min_denial_duration{15};
 
 // False if the rejection may be transient, or if the author can fix it by granting a right.
-constexpr bool switches_to_student_tokens(const gradebook_denial& refusal)
+constexpr bool switches_to_student_tokens(const gradebook_denial& denial)
 {
-    if (refusal.needs_plan && !refusal.was_read_before)
+    if (denial.needs_plan && !denial.was_read_before)
         return true;
-    return (refusal.needs_plan || refusal.is_admin) && refusal.duration >= min_denial_duration;
+    return (denial.needs_plan || denial.is_admin) && denial.duration >= min_denial_duration;
 }
 
 } // namespace coursegate::stepik_sync

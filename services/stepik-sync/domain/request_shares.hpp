@@ -1,4 +1,4 @@
-// Students' own requests go ahead of all other calls, so each course and each person gets only a share of them.
+// Rate-limits "Refresh progress" for each course and each student, because those requests go ahead of all other calls.
 #pragma once
 
 #include "domain/usage_counter.hpp"
@@ -22,7 +22,7 @@ class request_shares
 public:
     explicit request_shares(double calls_per_second);
 
-    // Null if the request is beyond a share. Otherwise keep the result until the request is answered.
+    // Null if the request exceeds a limit. Otherwise keep the result until the request is answered.
     usage_counter::use try_admit(const student_request& request, bool has_other_courses);
 
 private:

@@ -36,7 +36,8 @@ std::chrono::seconds structure_interval(std::chrono::seconds sweep_interval);
 // The backoff for reading the structure after the n-th failure in a row (n from 1).
 std::chrono::seconds structure_backoff(int failures);
 
-// Whether a page that keeps failing costs only its own rows. `skipped` includes it. When many fail, Stepik is down.
+// Whether the sweep may skip a page that keeps failing, and go on. `skipped` includes that page. Beyond three pages and
+// a tenth of those read, Stepik is probably down, and the sweep fails.
 constexpr bool may_skip_page(int skipped, int read, int expected)
 {
     return read == 0 ? skipped == 1 && expected > 1 : skipped <= 3 + read / 10;

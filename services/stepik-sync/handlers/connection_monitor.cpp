@@ -106,18 +106,18 @@ async::task<void> connection_monitor::evaluate_all()
     static auto& overdue_gauge = metrics::get_gauge("coursegate_stepik_sweep_overdue_seconds",
         "Longest sync delay among courses with a working connection");
     const auto all = co_await store_.evaluate_all();
-    std::chrono::seconds max_wait{0};
+    std::chrono::seconds max_overdue{0};
     for (const auto& verdict : all) {
         log_changes(verdict);
-        max_wait = std::max(max_wait, verdict.overdue);
+        max_overdue = std::max(max_overdue, verdict.overdue);
     }
-    overdue_gauge.set(static_cast<double>(max_wait.count()));
+    overdue_gauge.set(static_cast<double>(max_overdue.count()));
 }
 
 void connection_monitor::log_changes(const health_report& report)
 {
     if (report.course_id == 0)
-        return; // not connected (any more)
+        return; // an empty report: the course is unknown, or was removed
     update_gauges(report);
     if (!report.changed)
         return;

@@ -13,10 +13,11 @@ using namespace std::chrono_literals;
 using steady = std::chrono::steady_clock;
 using stepik::call_priority;
 
-constexpr auto max_awaited_pause = 2s;
+constexpr auto max_awaited_pause = 2s; // during a longer pause, a call fails at once instead of waiting
 constexpr auto slot_check_interval = 10ms;
 
-// Callers do not wait behind a call that is older than this. Planned calls give up first, to free their places in the plan.
+// A call fails as `busy` if the course's slots are full and its newest call began this long ago. Scheduled calls give
+// up sooner, so that the schedule can plan calls for other courses instead.
 steady::duration max_wait_of(call_priority priority)
 {
     return priority == call_priority::scheduled ? 3s : 15s;
@@ -29,7 +30,7 @@ struct course_gate::course_slots
     usage_counter in_flight;
     usage_counter urgent_waiters;
     steady::time_point last_started_at;
-    // Only the first of each queue waits for the budget, so the courses take turns there.
+    // Only the head of each queue waits for the shared budget, so the courses take turns at it.
     std::map<call_priority, async::semaphore> queues;
 };
 
@@ -64,7 +65,8 @@ async::task<base::result<budget::permit>> course_gate::acquire(stepik::caller ca
         "Stepik requested a backoff, retry in " + std::to_string(state.pause_left / 1s) + " s");
 }
 
-// The course's slot is taken last. Otherwise a planned call would hold it against a student while waiting for the budget.
+// Takes the course's slot only after the budget's permit. Otherwise a scheduled call would hold the slot while it waits
+// for the budget, and block a student's urgent call.
 async::task<base::result<budget::permit>> course_gate::acquire_within_share(
     std::int64_t course_id, call_priority priority)
 {
@@ -104,7 +106,7 @@ async::task<void> course_gate::pause(stepik::caller caller, std::chrono::millise
             [&](db::transaction& tx) { return pause_credentials(tx, caller, duration); });
     }
     catch (const base::dependency_down&) {
-        // Only the budget can keep a pause without the database.
+        // The pause could not be stored, so pause the whole budget, which works without the database.
     }
     if (is_global_pause)
         co_await budget_.pause(duration);

@@ -1,6 +1,6 @@
-// Stops before the consumer. Handlers that wait for a call to Stepik get a moment to make it; then they give
-// up, and their messages return to the queue. Also releases the schedule's lease, so that the next leader
-// need not wait.
+// A component that is stopped before the message consumer. Handlers that wait for the call budget get three seconds to
+// make their call; then they give up, and their messages return to the queue. Also releases the schedule's lease, so
+// that the next leader need not wait.
 #pragma once
 
 #include "coursegate/async/component.hpp"

@@ -29,7 +29,7 @@ async::task<events::verdict> on_structure_sync_due::operator()(
     }
     if (change->differs)
         context.log.info("course structure changed",
-            {{"course_id", event.course_id}, {"lessons", change->now.lessons.size()},
+            {{"course_id", event.course_id}, {"lessons", change->current.lessons.size()},
                 {"steps", change->steps}, {"added", change->added.size()}, {"moved", change->moved.size()},
                 {"removed", change->removed.size()},
                 {"without_tasks", change->lessons_without_tasks.size()}});
@@ -63,7 +63,8 @@ async::task<base::result<structure_change>> on_structure_sync_due::fetch_and_sav
     co_return change;
 }
 
-// Returns nullopt if the cover can't be downloaded now; that must not delay the structure.
+// Returns an empty string if the course has no cover, and nullopt if the cover can't be downloaded now; that must not
+// delay the structure.
 async::task<std::optional<std::string>> on_structure_sync_due::load_cover(
     std::int64_t course_id, std::string url) const
 {

@@ -11,7 +11,8 @@ void report_saved_page(const page_claim& claim, const grades_page& page, const r
     std::chrono::steady_clock::time_point received_at, events::message_context& context)
 {
     record_page_metric("ok");
-    record_row_metrics(saved, page.malformed, claim.is_first_sweep ? "first_sweep" : "sweep",
+    record_row_metrics(saved, page.malformed,
+        claim.is_first_sweep ? read_source::first_sweep : read_source::sweep,
         std::chrono::steady_clock::now() - received_at);
     const auto& first_error = page.malformed > 0 ? page.first_error : saved.first_error;
     if (!first_error.empty())
@@ -40,7 +41,7 @@ async::task<events::verdict> on_sweep_page_due::operator()(
     const auto app = decrypt_credentials(*keys_, claim->course);
     if (!app.has_value()) {
         co_await monitor_->record_failure(claim->course, app.error());
-        co_await sweeps_->fail_sweep_page(*claim, true);
+        co_await sweeps_->fail_sweep_page(*claim, /*is_permanent=*/true);
         record_page_metric("failed");
         co_return events::verdict::ack();
     }
@@ -62,7 +63,7 @@ async::task<bool> on_sweep_page_due::read_page(
         }
         const grades_page& page = response->page;
         const int row_count = static_cast<int>(page.rows.size()) + page.malformed;
-        // has_next is said to stay true beyond the last row.
+        // Stepik reportedly keeps has_next true beyond the last row, so an empty page also ends the sweep.
         const bool is_last = !page.has_next || row_count == 0;
         if (claim.page == 1 && is_last && stepik::lists_too_few(page.student_count(), claim.learners_count)) {
             response->permit.release(); // the next call needs a permit, and this may be the only one
@@ -104,7 +105,7 @@ async::task<void> on_sweep_page_due::handle_page_error(const page_claim& claim, 
         co_await handle_forbidden(claim, app, error);
     else {
         co_await monitor_->record_failure(claim.course, error);
-        co_await sweeps_->fail_sweep_page(claim, !is_transient_error(error));
+        co_await sweeps_->fail_sweep_page(claim, /*is_permanent=*/!is_transient_error(error));
         record_page_metric("failed");
     }
 }
@@ -114,7 +115,7 @@ async::task<bool> on_sweep_page_due::end_sweep_if_withheld(
 {
     const auto course = co_await fetch_course_info(claim.course, app);
     if (!course)
-        co_await sweeps_->fail_sweep_page(claim, true);
+        co_await sweeps_->fail_sweep_page(claim, /*is_permanent=*/true);
     else if (stepik::is_gradebook_withheld(students, course->learners_count, !course->needed_plan.empty()))
         co_await record_denial(
             claim, *course, base::fail(stepik_errc::forbidden, "the gradebook lists too few students"));
@@ -129,7 +130,7 @@ async::task<void> on_sweep_page_due::handle_forbidden(
     record_page_metric("refused");
     const auto course = co_await fetch_course_info(claim.course, app);
     if (!course) {
-        co_await sweeps_->fail_sweep_page(claim, true);
+        co_await sweeps_->fail_sweep_page(claim, /*is_permanent=*/true);
         co_return;
     }
     co_await record_denial(claim, *course, std::move(refusal));

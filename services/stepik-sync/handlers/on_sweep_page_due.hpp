@@ -12,8 +12,9 @@
 // that the queue's other messages get through.
 //
 // A gradebook with no students, or with fewer than half of the course's own count, is not trusted. If it has only one
-// page and the course lacks a plan, it counts as a denial. Otherwise it is reported to the author, unless the course
-// is very small (coursegate/stepik/gradebook_visibility.hpp, which the probe uses too).
+// page and the course lacks the Stepik plan that includes the gradebook, it counts as a 403. Otherwise it is reported
+// to the author, unless the course is very small (coursegate/stepik/gradebook_visibility.hpp, which the probe uses
+// too).
 #pragma once
 
 #include "clients/stepik_client.hpp"
@@ -46,7 +47,8 @@ private:
     // was edited.
     async::task<std::optional<course_response>> fetch_course_info(
         const course_row& stored_course, const application& app) const;
-    // Asks the course why its gradebook has so few students. True if that has ended the sweep.
+    // Fetches the course object to learn why the gradebook lists so few students. Returns true if it has ended the
+    // sweep.
     async::task<bool> end_sweep_if_withheld(
         const page_claim& claim, const application& app, int students) const;
     async::task<void> record_denial(

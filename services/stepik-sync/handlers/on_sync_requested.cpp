@@ -62,7 +62,8 @@ async::task<events::verdict> on_sync_requested::operator()(
         co_return events::verdict::ack();
     }
     const auto saved = co_await requests_->complete_request(request, *snapshot, cause);
-    record_row_metrics(saved, 0, "check", std::chrono::steady_clock::now() - snapshot->last_byte_at);
+    record_row_metrics(saved, /*malformed=*/0, read_source::refresh_request,
+        std::chrono::steady_clock::now() - snapshot->last_byte_at);
     co_return events::verdict::ack();
 }
 

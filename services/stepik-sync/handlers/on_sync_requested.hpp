@@ -1,5 +1,6 @@
 // sync_requested: a person waits for one student's progress. Reads it ahead of every sweep, and always responds with
-// sync_completed. If the read fails or is beyond its share, the response is "failed", and the schedule reads the student.
+// sync_completed. If the read fails or the request exceeds its rate limit (domain/request_shares.hpp), the response is
+// "failed", and a scheduled poll reads the student later.
 //
 // Crash before the request is stored, or before its response: the redelivered message finds the request open and
 // continues. Crash after the response: the message finds the request answered. The row is saved as a sweep would save

@@ -49,7 +49,7 @@ async::task<schedule_report> poller::tick(async::task_group& background)
         background.spawn("stepik-sync.poll", [this, planned] { return poll_student(planned); });
     }
     for (const auto& planned : report.lesson_polls) {
-        calls_in_flight_.insert({planned.course.course_id, {}, planned.lesson_id});
+        calls_in_flight_.insert({.course_id = planned.course.course_id, .lesson_id = planned.lesson_id});
         background.spawn("stepik-sync.submissions", [this, planned] { return poll_lesson(planned); });
     }
     co_return report;
@@ -57,7 +57,8 @@ async::task<schedule_report> poller::tick(async::task_group& background)
 
 async::task<void> poller::poll_lesson(planned_lesson_poll planned)
 {
-    const in_flight_guard guard{calls_in_flight_, {planned.course.course_id, {}, planned.lesson_id}};
+    const in_flight_guard guard{
+        calls_in_flight_, {.course_id = planned.course.course_id, .lesson_id = planned.lesson_id}};
     try {
         if (co_await submissions_.read_and_save(planned))
             co_await sweeps_.choose_discovery();
@@ -81,7 +82,7 @@ async::task<void> poller::poll_student(planned_poll planned)
             if (code == stepik_errc::rate_limited)
                 postpone_until_tokens_are_issued(tx, {planned.course.course_id, planned.stepik_user_id});
             else
-                record_poll(tx, planned, !saved.has_value());
+                record_poll(tx, planned, /*has_failed=*/!saved.has_value());
         });
     }
     catch (const base::dependency_down&) {

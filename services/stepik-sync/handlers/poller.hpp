@@ -1,5 +1,5 @@
-// Runs the schedule, and reads the students and submissions that it plans. Only the leader gets a plan, so instances do not
-// read the same student twice.
+// Runs the schedule, and reads the students and submissions that it plans. Only the leader gets a plan, so instances do
+// not read the same student twice.
 //
 // A planned poll is not stored. After a crash before its progress commits, the student is still due, and the next
 // leader plans the poll again. Progress and its events commit together. A crash after that loses only the student's

@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 constexpr std::chrono::seconds course_backoff = 60s; // backoff after a connection problem
 constexpr std::chrono::seconds inconclusive_backoff = 10min;
 constexpr int max_inconclusive_lookups = 5; // in a row; more tries would tell nothing new
-constexpr int yield_ticks = 3;
+constexpr int yield_ticks = 3;              // between two rounds while the budget is used up
 constexpr int idle_ticks = 10; // no hurry: a missing student has been missing since the last sweep
 
 void count_lookup(const char* kind, std::string_view outcome)
@@ -147,7 +147,8 @@ async::task<bool> lookups::look_up_next_student()
     }
     const auto saved = co_await students_.record_enrolled(*claim, *snapshot);
     implausible_absences_.erase(claim->course.course_id);
-    record_row_metrics(saved, 0, "lookup", std::chrono::steady_clock::now() - snapshot->last_byte_at);
+    record_row_metrics(saved, /*malformed=*/0, read_source::missing_student_lookup,
+        std::chrono::steady_clock::now() - snapshot->last_byte_at);
     count_lookup("student", "there");
     co_return true;
 }
@@ -177,11 +178,12 @@ async::task<absence> lookups::resolve_absence(const lookup_claim& claim, const p
         co_await students_.record_rejection(claim);
         co_return saved.events.empty() ? absence::recorded : absence::left;
     }
-    const auto requested_at = snapshot.read_at();
-    auto out = co_await students_.record_absent(claim, requested_at);
+    const auto read_at = snapshot.read_at();
+    auto out = co_await students_.record_absent(claim, read_at);
     if (out != absence::implausible)
         co_return out;
-    const auto app = decrypt_credentials(keys_, claim.course).value(); // the sync has just used it
+    const auto app =
+        decrypt_credentials(keys_, claim.course).value(); // cannot fail: the read has just decrypted it
     const int implausible_absences = ++implausible_absences_[app.course_id];
     if (implausible_absences == 1) {
         // The stored number of students may predate the students' leaving, so read it again.
@@ -190,7 +192,7 @@ async::task<absence> lookups::resolve_absence(const lookup_claim& claim, const p
             co_await monitor_.record_course_info(app.course_id, *course);
             co_await structure_.save_course_info(
                 app.course_id, course->learners_count, course->learners_group, course->version_tag);
-            out = co_await students_.record_absent(claim, requested_at);
+            out = co_await students_.record_absent(claim, read_at);
         }
     }
     if (out != absence::implausible)

@@ -1,9 +1,9 @@
 // Looks up single people at Stepik, one at a time, in the gaps between sweeps: students that a sweep's pages did not
 // list, people who may be staff, and the emails of unlinked accounts.
 //
-// The schedule's leader makes them. They get a small share while the schedule can use the whole budget, and what is
-// left otherwise. The due lookups are stored in the database: a crash at any point costs one call, which is repeated
-// when its claim expires.
+// Only the leader makes lookups. They get a small share of the call budget while the schedule uses all of it, and
+// otherwise whatever is left. The due lookups are stored in the database: a crash at any point costs one call, which is
+// repeated when its claim expires.
 #pragma once
 
 #include "clients/stepik_client.hpp"
@@ -28,7 +28,7 @@ public:
 
     // Call on each timer tick. Starts a round in the background, because a timer must not wait for Stepik,
     // unless the last round is still running. After a round that found nothing, only every tenth tick starts
-    // a round. While the budget is used up, a round is one lookup of each kind, and a few ticks follow it.
+    // a round. While the budget is used up, a round is one lookup of each kind, and only every third tick starts one.
     void start(async::task_group& background, bool is_budget_used_up);
 
     // Does due lookups for about `max_wait`. False: nothing was due.

@@ -57,7 +57,7 @@ async::task<base::result<rows_saved>> student_reader::read_and_save(
     if (!snapshot.has_value())
         co_return snapshot.error();
     auto saved = co_await save(*snapshot);
-    record_row_metrics(saved, snapshot->is_unreadable ? 1 : 0, "look",
+    record_row_metrics(saved, /*malformed=*/snapshot->is_unreadable ? 1 : 0, read_source::scheduled_poll,
         std::chrono::steady_clock::now() - snapshot->last_byte_at);
     if (!snapshot->is_unreadable && saved.skipped == 0)
         co_return saved;

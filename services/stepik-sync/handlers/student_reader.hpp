@@ -18,7 +18,8 @@ public:
     async::task<base::result<progress_snapshot>> read(
         const course_row& course, std::int64_t stepik_user_id, call_priority priority);
 
-    // Saves progress and its events in one transaction. After a crash before it, the next sync finds the same.
+    // Saves progress and its events in one transaction. After a crash before the commit, the next read finds the same
+    // progress.
     async::task<rows_saved> save(const progress_snapshot& snapshot);
 
     // read() and save(). An unreadable row is logged, and is `bad_response`.

@@ -12,7 +12,7 @@ namespace {
 // A whole class may solve one task between two polls. Plain polling finds those beyond this page.
 constexpr int max_submission_pages = 10;
 
-// Then the newest submissions would be on the last page.
+// Such a list is useless, because the newest submissions would be on its last page.
 bool is_oldest_first(const stepik::list_response<stepik::submission>& page)
 {
     return page.has_next && page.items.size() > 1 &&

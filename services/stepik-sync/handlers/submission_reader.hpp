@@ -1,4 +1,5 @@
-// Polls the newest correct submissions of a lesson's last task, to learn whom to read. A submission unlocks nothing by itself.
+// Polls the newest correct submissions of a lesson's last task, to learn whom to read. A submission unlocks nothing by
+// itself.
 #pragma once
 
 #include "storage/submission_hints.hpp"

@@ -40,7 +40,7 @@ void start_schedule(
     daemon.database().on_commit(schedule_topic, [state] { state->is_woken = true; });
     const auto wake = daemon.run_periodically(interval, "schedule",
         [targets, &daemon, state] { return run_schedule(targets, daemon.background(), *state); });
-    // An idle schedule skips its ticks, so SIGUSR1 reaches it through this timer.
+    // SIGUSR1 fires every timer, but an idle schedule would skip that tick. This timer makes it run.
     daemon.run_periodically(1h, "wake-schedule", [state, wake]() -> async::task<void> {
         state->is_woken = true;
         wake();

@@ -20,10 +20,10 @@ grade_row stored_row_of(const student_context& context)
     return row;
 }
 
-bool has_solved_more(const progress_snapshot& result)
+bool has_solved_more(const progress_snapshot& snapshot)
 {
-    return std::ranges::count_if(result.results->steps, &step_result::is_passed) >
-           std::ranges::count_if(result.context.tasks, &step_result::is_passed);
+    return std::ranges::count_if(snapshot.results->steps, &step_result::is_passed) >
+           std::ranges::count_if(snapshot.context.tasks, &step_result::is_passed);
 }
 
 } // namespace
@@ -71,13 +71,14 @@ async::task<token_source::failure> token_source::read_with_token(
         error = co_await read_joining_date(snapshot, priority);
     if (!error)
         error = co_await read_tasks(student, snapshot, priority);
-    // A student who asks for a check and has no new results is notified if the reason is that they have left.
+    // If "Refresh progress" finds nothing new, check the enrollment too, so that the response can say that the student
+    // has left.
     if (!error && trusts_enrollment && priority == call_priority::urgent && !has_solved_more(snapshot))
         error = co_await read_enrollment(student, snapshot, priority);
     co_return error;
 }
 
-// Only `enrollment: null` means "not enrolled". A hidden course or a missing field leaves what is known.
+// Only `enrollment: null` means "not enrolled". A hidden course or a missing field keeps the stored enrollment.
 async::task<token_source::failure> token_source::read_enrollment(
     const student_access& student, progress_snapshot& snapshot, call_priority priority)
 {

@@ -7,8 +7,8 @@
 
 namespace coursegate::stepik_sync {
 
-// `row` has the view's state, stepik_client_id, stepik_client_secret_ciphertext, sweep_interval_seconds and updated_at. They are null when
-// the catalogue has no such course.
+// `row` has the view's state, stepik_client_id, stepik_client_secret_ciphertext, sweep_interval_seconds and updated_at.
+// They are null when the catalogue has no such course.
 inline course_row read_course(const pqxx::row& row, std::int64_t course_id)
 {
     course_row out;

@@ -6,7 +6,8 @@ namespace coursegate::stepik_sync {
 
 namespace {
 
-// A student has one token for all courses.
+// A student has one token for all courses, so their pause applies in every course. An application's pause (user 0)
+// applies only in its own course.
 constexpr db::statement select_caller_state{"learning.select_caller_state", R"(
     select coalesce(ceil(1000 * extract(epoch from max(paused_until) - now())), 0)::bigint as pause_left,
       exists (
@@ -21,7 +22,7 @@ constexpr db::statement select_caller_state{"learning.select_caller_state", R"(
       from current_pauses
       where stepik_user_id = $2::bigint and (stepik_user_id <> 0 or course_id = $1::bigint)) p)"};
 
-// Two refusals at the same moment must see each other.
+// Serialises pause_credentials(), so that of two concurrent 429s the second sees the first's pause.
 constexpr db::statement lock_budget{"learning.lock_budget", R"(
     select from call_budgets
     where provider = 'stepik'
@@ -33,7 +34,8 @@ constexpr db::statement upsert_pause{"learning.upsert_pause", R"(
     on conflict (course_id, stepik_user_id) do update
     set paused_until = greatest(p.paused_until, excluded.paused_until))"};
 
-// The application for signing in does not count, because one course's students can exhaust its limit.
+// A pause of the sign-in application (course 0) is no sign of a global limit, because one course's students can exhaust
+// its limit.
 constexpr db::statement select_pause_scope{"learning.select_pause_scope", R"(
     select exists (
         select from current_pauses

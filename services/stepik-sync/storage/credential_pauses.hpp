@@ -1,4 +1,5 @@
-// Pauses that Stepik has asked of single credentials. They are stored, so that all instances obey them.
+// Pauses after a 429, each for one set of credentials. They are stored, so that all instances obey them. The user id 0
+// stands for the course's application, and the course id 0 for the application that students sign in with.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -14,10 +15,10 @@ struct caller_state
 
 caller_state read_caller_state(db::transaction& tx, stepik::caller caller);
 
-// Returns whether everybody must pause: other credentials are refused in another course, or no course is left unpaused.
+// Returns whether everybody must pause: another course is rate-limited too, or no course is left unpaused.
 bool pause_credentials(db::transaction& tx, stepik::caller caller, std::chrono::milliseconds duration);
 
-// Keeps a student out of the plan for as long as Stepik refuses to refresh tokens.
+// Postpones a student's polls while the sign-in application is paused, because their token cannot be refreshed.
 void postpone_until_tokens_are_issued(db::transaction& tx, stepik::caller student);
 
 } // namespace coursegate::stepik_sync

@@ -5,7 +5,7 @@
 
 namespace coursegate::stepik_sync {
 
-// Counts students, so it is too slow for every plan. Any instance may run it at any time.
+// Counts students, which is too slow to do on every tick of the schedule. Any instance may run it at any time.
 void choose_discovery_methods(db::transaction& tx, bool has_fixed_interval);
 
 } // namespace coursegate::stepik_sync

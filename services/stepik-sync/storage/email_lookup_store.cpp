@@ -68,7 +68,7 @@ constexpr db::statement claim_email{"learning.claim_email", R"(
 // If the account has changed since its email was read ($6), the lookup is already due and stays due.
 // $1 account, $2 course, $3 outcome, $4 lookups so far, $5 seconds until the next one, $6 the account's last
 // change before the email was read, $7 the student who was found
-constexpr db::statement settle_email{"learning.settle_email", R"(
+constexpr db::statement store_email_outcome{"learning.store_email_outcome", R"(
     update email_lookups
     set looked_up_at = now(),
         outcome = $3::text,
@@ -152,7 +152,7 @@ async::task<void> email_store::save_search_result(const email_claim& claim, cons
     const auto course_id = claim.course.course_id;
     co_await pool_.transact([&](db::transaction& tx) {
         const int not_found_count = claim.not_found_count + 1;
-        tx.exec(settle_email, claim.user_id, course_id, search.outcome(), not_found_count,
+        tx.exec(store_email_outcome, claim.user_id, course_id, search.outcome(), not_found_count,
             backoff_seconds(claim, not_found_count), claim.account_updated_at,
             search.is_exact ? std::optional(search.learners.front()) : std::nullopt);
         if (!search.is_exact)

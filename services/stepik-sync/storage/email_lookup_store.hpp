@@ -55,15 +55,15 @@ public:
     async::task<std::optional<email_claim>> claim_next_lookup();
     // Publishes stepik_account_found only for an exact match.
     async::task<void> save_search_result(const email_claim& claim, const email_search& search);
-    // Stepik rejected: backs off this lookup only.
+    // Stepik rejected the search, so only this lookup backs off.
     async::task<void> record_rejection(const email_claim& claim);
     async::task<void> record_failure(const email_claim& claim); // reported if it lasts
-    // All of the course's lookups.
+    // Postpones all of the course's lookups.
     async::task<void> postpone_course(const email_claim& claim, std::chrono::seconds backoff);
     async::task<void> purge_obsolete_lookups(); // accounts that are linked or gone
 
 private:
-    std::int64_t backoff_seconds(const email_claim& claim, int not_found_count) const; // in seconds
+    std::int64_t backoff_seconds(const email_claim& claim, int not_found_count) const;
 
     db::pool& pool_;
     std::chrono::seconds sweep_every_;

@@ -20,7 +20,8 @@ BOOST_DESCRIBE_STRUCT(lesson_state, (),
 
 namespace {
 
-// The SELECT hides the list from the planner, which would otherwise plan again for each short list.
+// `array(select unnest(…))` hides the list's length from PostgreSQL's planner, which would otherwise replan the
+// statement for each short list.
 constexpr db::statement lock_rows{"learning.lock_rows", R"(
     select stepik_user_id, results_digest, layout, last_viewed, last_read_at,
       left_at is not null as has_left,
@@ -36,7 +37,7 @@ constexpr db::statement touch_rows{"learning.touch_rows", R"(
     set last_read_at = $3::timestamptz
     where course_id = $1::bigint and stepik_user_id = any ($2::bigint[]))"};
 
-constexpr db::statement view_rows{"learning.view_rows", R"(
+constexpr db::statement update_last_viewed{"learning.update_last_viewed", R"(
     update enrollments e
     set last_read_at = $3::timestamptz,
         last_viewed = t.viewed
@@ -52,8 +53,8 @@ constexpr db::statement read_lesson_states{"learning.read_lesson_states", R"(
 constexpr db::statement read_first_sweep_end{
     "learning.read_first_sweep_end", "select first_sweep_done_at from courses where course_id = $1::bigint"};
 
-// Never replaces a newer sync. discovery_source keeps the inserting transaction's mark, so if two transactions
-// find the same new student, only one publishes student_enrolled.
+// Never overwrites a row that was read later. discovery_source keeps the inserting transaction's mark, a random UUID,
+// so if two transactions find the same new student, only one publishes student_enrolled.
 //
 // effective_joined_at: a returning student keeps the days spent in the course, without the time away. A student
 // who left and came back between two syncs has a new date_joined and counts as never away.
@@ -99,7 +100,7 @@ constexpr db::statement upsert_rows{"learning.upsert_rows", R"(
     order by stepik_user_id)"};
 
 // `passed` never goes back to false, and the transaction that sets it stores its mark in discovery_source. So exactly
-// one transaction gets the row back.
+// one transaction gets the row back, and publishes lesson_passed.
 // $1 course, $2 to $11 and $13 to $16 one array for each column of `t`, $12 the transaction's mark
 constexpr db::statement upsert_lesson_rows{"learning.upsert_lesson_rows", R"(
     with written as (
@@ -141,6 +142,7 @@ constexpr db::statement upsert_lesson_rows{"learning.upsert_lesson_rows", R"(
     where discovery_source = $12::uuid
     order by stepik_user_id, lesson_id)"};
 
+// A layout is the set of steps that a row lists, and is stored once under its digest.
 constexpr db::statement insert_layout{"learning.insert_layout", R"(
     insert into row_layouts (course_id, layout, step_ids)
     values ($1::bigint, $2::bytea, $3::bigint[])
@@ -205,7 +207,7 @@ struct changed_row
     const stored_row* stored = nullptr; // nullptr: the row is new
     grade_results results{};            // empty for staff
     row_decision decision{};
-    bool is_backfill = false; // the passes that it shows may be old
+    bool is_backfill = false; // its passes may be old, so they are published as backfill
 
     bool is_known_student() const { return stored != nullptr && !row->is_teacher; }
     bool has_returned_or_changed_role() const
@@ -336,15 +338,15 @@ std::map<digest, std::vector<std::int64_t>> new_step_layouts(
             continue;
         auto& step_ids = layouts[*changed.results.layout];
         for (const auto& step : changed.results.steps)
-            if (step.step_id != 0)
+            if (step.step_id != 0) // 0: the entry was unreadable
                 step_ids.push_back(step.step_id);
         std::ranges::sort(step_ids);
     }
     return layouts;
 }
 
-// Both share one round trip, because a student waits for each. A new layout may list a step that the author has
-// just added, which makes the structure due.
+// The reads and the inserts are one batch, because every round trip delays a student's video. A new layout may list a
+// step that the author has just added, which makes the structure due.
 stored_progress load_progress_and_save_layouts(db::transaction& tx, std::int64_t course_id,
     const std::vector<changed_row>& rows, const stored_rows& all_stored)
 {
@@ -383,8 +385,8 @@ stored_progress load_progress_and_save_layouts(db::transaction& tx, std::int64_t
     return progress;
 }
 
-// The first sweep is not always the first to see an old pass. A refresh or a lookup may come before it, it may skip a
-// row or fail to read one, and the results of staff are not read until they become students.
+// Whether the row's passes are backfill although this is not the first sweep. A refresh or a lookup may read a row
+// before that sweep, the sweep may skip a row, and the results of staff are not read until they become students.
 bool may_show_old_passes(const changed_row& changed, const stored_progress& progress)
 {
     if (changed.stored != nullptr)
@@ -479,7 +481,7 @@ struct lesson_columns
 // What this transaction has written, and therefore has to announce.
 struct written_progress
 {
-    std::set<std::int64_t> students; // the others have a newer sync by now
+    std::set<std::int64_t> students; // omits those for whom another transaction has stored a newer read
     std::set<std::int64_t> inserted_students;
     std::vector<events::lesson_passed> passes;
 };
@@ -514,12 +516,14 @@ std::vector<events::lesson_passed> parse_new_passes(std::int64_t course_id, cons
     return passes;
 }
 
-// The rows come first. A new row has no lock, so another transaction may insert a newer sync meanwhile, and then the
-// lessons of that sync stay as well.
+// Writes the enrollments, and then the lessons of those students whose enrollment was written. A new student had no row
+// to lock, so another transaction may have inserted a newer read meanwhile. upsert_rows skips that student, and so
+// their lessons are not overwritten with older results either.
 written_progress write_progress(
     db::transaction& tx, const rows_to_save& input, const std::vector<changed_row>& rows)
 {
-    // Unique to this attempt of the transaction. It tells what the attempt wrote from what others wrote.
+    // Unique to this attempt of the transaction. The upserts store it, and so can return only this attempt's new
+    // students and new passes.
     const base::uuid mark = base::new_uuid();
     auto written = parse_written_students(write_rows(tx, input, rows, mark));
 
@@ -599,12 +603,12 @@ changed_results changed_by_students(const std::vector<changed_row>& rows)
 {
     changed_results activity;
     for (const auto& changed : rows) {
+        const auto student_id = changed.row->user;
         for (const auto& change : changed.decision.changes)
             if (change.has_solved_more)
-                activity.lessons.push_back(change.lesson_id);
+                activity.add(student_id, change.lesson_id);
         if (has_other_results_for_same_steps(changed))
-            activity.lessons.push_back(0); // no lesson in particular
-        activity.students.resize(activity.lessons.size(), changed.row->user);
+            activity.add(student_id, changed_results::no_lesson);
     }
     return activity;
 }
@@ -634,7 +638,7 @@ rows_saved save_rows(db::transaction& tx, const rows_to_save& input)
     if (!classified.unchanged_students.empty())
         tx.exec(touch_rows, input.course_id, classified.unchanged_students, input.read_at);
     if (!classified.viewing_students.empty())
-        tx.exec(view_rows, input.course_id, classified.viewing_students, input.read_at,
+        tx.exec(update_last_viewed, input.course_id, classified.viewing_students, input.read_at,
             db::timestamp_array(classified.viewed_at));
     return saved;
 }

@@ -4,11 +4,12 @@
 // Nearly all rows are unchanged: their `last_viewed` and the XXH3-128 digest of their raw `results` equal the stored
 // ones. They are not parsed, and cost one statement per page.
 //
-// A pass is backfill, and so no news, if the first sweep finds it. So is any pass in the first row that we read of a
-// student who joined before that sweep ended, or of a former staff member, whichever call reads that row.
+// A pass is backfill, which means that it may be old, if the first sweep finds it. So is any pass in the first row that
+// we read of a student who joined before that sweep ended, or of a former staff member, whichever call reads that row.
 //
-// For a student who returns, restarting `after_days` would punish an accidental click, and counting the absence would
-// unlock everything after a refund. So v_enrollments shows the first `date_joined`, shifted by the time away.
+// For a student who leaves and returns, v_enrollments shows the first `date_joined`, shifted by the time away.
+// Restarting the rule `after_days` would punish leaving by accident, and counting the time away would unlock everything
+// for a student who returns after a refund.
 #pragma once
 
 #include "coursegate/base/result.hpp"

@@ -16,7 +16,7 @@ namespace {
 
 // $1 course, $2 token state, $3 the course was found, $4 grades are visible, $5 the student list is visible,
 // $6 how the call ended, $7 its error, $8 the version of the course's settings that it used. Null in $2 to
-// $5 or $7 keeps the stored value.
+// $5 or $7 keeps the stored value. Nothing is stored if the settings are newer than $8.
 constexpr db::statement upsert_health{"learning.upsert_health", R"(
     insert into course_health as h (
       course_id, token_state, course_found, can_view_grades, has_learners_group, failed_calls, failing_since,
@@ -118,19 +118,18 @@ constexpr db::statement store_verdict{"learning.store_verdict", R"(
         reasons = excluded.reasons,
         checked_at = now())"};
 
-connection_facts read_connection_facts(const pqxx::row& row, std::chrono::seconds fallback)
+connection_facts read_connection_facts(const pqxx::row& row, std::chrono::seconds default_interval)
 {
     auto facts = db::read<connection_facts>(row);
     facts.is_paused = db::get<bool>(row, "paused");
     const int course_interval = db::get<int>(row, "sweep_interval_seconds");
-    facts.sweep_every = course_interval > 0 ? std::chrono::seconds(course_interval) : fallback;
+    facts.sweep_every = course_interval > 0 ? std::chrono::seconds(course_interval) : default_interval;
     facts.token = db::get<token_state>(row, "token_state");
     facts.last_good_sweep_at = db::get_optional<base::time_point>(row, "good_sweep_ended_at");
     facts.structure_synced_at = db::get_optional<base::time_point>(row, "structure_read_at");
     const auto positions = db::get<std::vector<std::int64_t>>(row, "absent_positions");
     for (const auto& lesson : db::get<std::vector<std::string>>(row, "absent_lessons"))
-        facts.ungraded_step_ids.push_back(
-            {lesson, static_cast<int>(positions.at(facts.ungraded_step_ids.size()))});
+        facts.ungraded_steps.push_back({lesson, static_cast<int>(positions.at(facts.ungraded_steps.size()))});
     return facts;
 }
 

@@ -1,4 +1,4 @@
-// What the structure says of the steps that rows of the gradebook list.
+// Loads what the stored course structure knows about the steps that gradebook rows list.
 #pragma once
 
 #include "coursegate/db/transaction.hpp"
@@ -12,8 +12,8 @@ struct course_steps
     std::map<std::int64_t, lesson_steps> lessons; // the lessons that lack a step in `unpassed`
 };
 
-// `unpassed`: the rows' unpassed_steps(). Returns one statement to batch with others, because a student waits for every
-// round trip.
+// `unpassed`: the rows' unpassed_steps(). Returns one statement to batch with others, because every round trip delays a
+// student's video.
 db::query course_steps_query(std::int64_t course_id, const std::vector<step_result>& unpassed);
 course_steps parse_course_steps(const pqxx::result& rows);
 

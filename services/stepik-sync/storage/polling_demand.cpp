@@ -12,7 +12,7 @@ BOOST_DESCRIBE_STRUCT(planned_lesson_poll, (), (lesson_id, step_id, submission_i
 
 namespace {
 
-// A new course's first sweep waits a while for the structure.
+// `may_sweep`: no sweep is running, and the structure was read, has failed, or has been awaited for 30 s.
 constexpr db::statement select_polled_courses{"learning.select_polled_courses", R"(
     select v.course_id, v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext,
       v.sweep_interval_seconds, v.updated_at,
@@ -41,8 +41,9 @@ constexpr db::statement select_polled_courses{"learning.select_polled_courses", 
     join courses c using (course_id)
     where v.state = 'connected')"};
 
-// One row for each running sweep, or one without a course. A page counts as in progress for 20 s at most, so that a
-// lost message does not hold up other calls. A pause that ends before the next plan is ignored.
+// One row for each running sweep; if there is none, one row with only the budget's `share`. A page counts as in
+// progress for 20 s at most, so that a lost message does not hold up other calls. A pause that ends before the next
+// plan is ignored.
 constexpr db::statement select_page_demand{"learning.select_page_demand", R"(
     select
       case when b.paused_until > now() + interval '1 second' then 0 else budget_share(b, now()) end as share,
@@ -191,7 +192,7 @@ struct demand_reader
         for (auto& poll : db::read_all<planned_lesson_poll>(
                  tx.exec(select_due_lessons, course_id, interval, rows_per_kind)))
         {
-            const planned_call call{course_id, {}, poll.lesson_id};
+            const planned_call call{.course_id = course_id, .lesson_id = poll.lesson_id};
             if (calls_in_flight.contains(call))
                 continue;
             demand_by_course[course_id].due_lessons.push_back(poll.lesson_id);
@@ -210,7 +211,7 @@ polled_courses read_polled_courses(db::transaction& tx, std::optional<int> setti
         const auto id = db::get<std::int64_t>(row, "course_id");
         const auto course_interval = db::get_optional<int>(row, "sweep_interval_seconds");
         const auto fixed_interval = course_interval ? course_interval : setting;
-        // Without a gradebook, a sweep only asks whether there is one by now.
+        // Without a gradebook, a sweep only checks whether the course has gained one.
         const int interval = db::get<bool>(row, "has_gradebook")
                                  ? sweep_interval(fixed_interval, db::get<double>(row, "idle_for"))
                                  : fixed_interval.value_or(idle_sweep_seconds);

@@ -41,8 +41,8 @@ struct planned_lesson_poll
     course_row course;
     std::int64_t lesson_id = 0;
     std::int64_t step_id = 0;
-    std::vector<std::int64_t> submission_ids;    // that the last successful poll listed …
-    std::optional<base::time_point> listed_at{}; // … which was planned then
+    std::vector<std::int64_t> submission_ids;    // those that the last successful poll listed
+    std::optional<base::time_point> listed_at{}; // when that poll was planned
     base::time_point planned_at{};
 };
 
@@ -50,7 +50,7 @@ struct polling_demand
 {
     polling_budget budget;
     std::vector<course_demand> courses; // sorted by id
-    // What it takes to make each call that `courses` wants.
+    // The details needed to make each poll that `courses` lists.
     std::map<planned_call, planned_poll> students;
     std::map<planned_call, planned_lesson_poll> lessons;
 };

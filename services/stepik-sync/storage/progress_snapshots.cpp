@@ -74,7 +74,8 @@ constexpr db::statement reset_token_failures{"learning.reset_token_failures", R"
     set token_failures = 0
     where course_id = $1 and token_failures > 0)"};
 
-// "Not enrolled" does not show that progress can be read, so it counts only where there is nobody else to read.
+// "Not enrolled" does not show that progress can be read, so it resets the failures only if no other student has a
+// token.
 constexpr db::statement reset_failures_of_empty_course{"learning.reset_failures_of_empty_course", R"(
     update courses
     set token_failures = 0

@@ -41,8 +41,9 @@ struct progress_snapshot
     student_context context;
     std::optional<grade_row> row; // nullopt: not enrolled, or is_unreadable; its raw `results` are empty
     base::result<grade_results> results = grade_results{};
-    bool is_unreadable = false;          // the response had a row that could not be understood
-    bool has_checked_enrollment = false; // with a token: `row` says what Stepik said, and not what was stored
+    bool is_unreadable = false; // the response had a row that could not be understood
+    // With a token: Stepik was asked about the enrollment; otherwise the stored one is assumed.
+    bool has_checked_enrollment = false;
     std::chrono::steady_clock::time_point last_byte_at{};
 
     base::time_point read_at() const { return context.database_time(last_byte_at); }
@@ -53,7 +54,7 @@ student_context load_student_context(
 
 // Saves the row with save_rows(), whose guarantees apply; the caller adds the events to the outbox. A student whose
 // own token says "not enrolled" leaves the course. A row that is missing in the gradebook changes nothing here,
-// because the key may have lost its rights (lookup_store decides).
+// because the credentials may have lost their permissions (lookup_store decides).
 rows_saved save_progress_snapshot(
     db::transaction& tx, const progress_snapshot& snapshot, const events::cause& cause = {});
 

@@ -21,8 +21,9 @@ constexpr db::statement store_refusal{"learning.store_refusal", R"(
       first_sweep_done_at is not null as was_read_before,
       extract(epoch from now() - grade_book_refused_since)::bigint as seconds)"};
 
-// Drops what only the gradebook can tell. If it returns, its first sweep is backfill again, because it finds the old
-// passes of all students who never connected.
+// Switches the course to students' tokens, and resets the facts that only sweeps provide. If the gradebook becomes
+// readable again, its first sweep is backfill again, because it finds the old passes of all students who never
+// connected.
 constexpr db::statement use_tokens{"learning.use_tokens", R"(
     update courses
     set progress_source = 'student_tokens',
@@ -62,7 +63,8 @@ constexpr db::statement enqueue_connected{"learning.enqueue_connected", R"(
     order by t.stepik_user_id
     on conflict do nothing)"};
 
-// No sweep finds a person who enrols after connecting, so those who have our pages open skip their backoff.
+// Without a gradebook, only a lookup finds a person who enrolls after connecting Stepik. So the lookups of people who
+// have our pages open skip their backoff.
 constexpr db::statement expedite_lookups{"learning.expedite_lookups", R"(
     update lookups
     set due_at = now()
@@ -70,8 +72,9 @@ constexpr db::statement expedite_lookups{"learning.expedite_lookups", R"(
       and due_at > now()
       and stepik_user_id in (select stepik_user_id from accounts.v_online_students))"};
 
-// A student whose token was lost has been notified of that. One for whom the course is closed is asked after its
-// reopening.
+// Marks up to 2,000 students who have no working token, and unmarks those who need no reminder any more. A student
+// whose token was lost is marked but not `is_unnotified`, because token_store has told them. A student for whom the
+// course is closed is marked only after it reopens.
 constexpr db::statement mark_unconnected{"learning.mark_unconnected", R"(
     with closed as (
       select stepik_user_id from accounts.v_course_closures

@@ -133,7 +133,8 @@ constexpr db::statement upsert_lessons{"learning.upsert_lessons", R"(
       or (l.begins_at, l.closes_at) is distinct from (excluded.begins_at, excluded.closes_at)
       or l.removed_at is not null)"};
 
-// Like a deleted task, a disabled one may have been somebody's last, so the next sweep decides their row again.
+// Adds newly disabled steps to deleted_step_ids. Such a task may have been a student's last unsolved one, so the next
+// sweep must re-evaluate their row.
 constexpr db::statement note_disabled_steps{"learning.note_disabled_steps", R"(
     update courses
     set deleted_step_ids = deleted_step_ids || array(
@@ -187,7 +188,7 @@ constexpr db::statement mark_steps_removed{"learning.mark_steps_removed", R"(
     set removed_at = now()
     where course_id = $1::bigint and step_id = any ($2::bigint[]))"};
 
-constexpr db::statement lessons_read{"learning.lessons_read", R"(
+constexpr db::statement mark_lessons_read{"learning.mark_lessons_read", R"(
     update stepik_lessons
     set steps_read_at = $3::timestamptz
     where course_id = $1::bigint and lesson_id = any ($2::bigint[]))"};
@@ -197,7 +198,7 @@ constexpr db::statement lessons_read{"learning.lessons_read", R"(
 // transaction wrote: web-gateway caches the structure while v_course_health shows the same time.
 // $1 course, $2 when the sync began, $3 the structure's fingerprint, $4 number of students, $5 number of
 // unreadable lessons, $6 seconds until the next sync, $7 the students' group, $8 deleted steps, $9 whether it is public
-constexpr db::statement structure_done{"learning.structure_done", R"(
+constexpr db::statement mark_structure_synced{"learning.mark_structure_synced", R"(
     update courses
     set structure_read_at = $2::timestamptz,
         structure_failures = 0,
@@ -224,6 +225,7 @@ constexpr db::statement record_rating{"learning.record_rating", R"(
         reviews = $3::int
     where course_id = $1::bigint)"};
 
+// `asked_again`: another sync was requested after this one began ($2), and must not be postponed.
 constexpr db::statement count_failure{"learning.count_failure", R"(
     update courses
     set structure_failures = structure_failures + 1,
@@ -284,12 +286,13 @@ known_structure load_stored_structure(db::transaction& tx, std::int64_t course_i
     return out;
 }
 
-void write_structure(db::transaction& tx, std::int64_t course_id, const course_structure& now, bool is_first)
+void write_structure(
+    db::transaction& tx, std::int64_t course_id, const course_structure& structure, bool is_first)
 {
     std::vector<std::int64_t> ids;
     std::vector<std::int64_t> positions;
     std::vector<std::string> titles;
-    for (const auto& section : now.modules) {
+    for (const auto& section : structure.modules) {
         ids.push_back(section.id);
         positions.push_back(section.position);
         titles.push_back(section.title);
@@ -309,7 +312,7 @@ void write_structure(db::transaction& tx, std::int64_t course_id, const course_s
     std::vector<bool> step_gradable, step_enabled, step_reviewed;
     std::vector<std::int64_t> submission_limits;
     std::vector<std::optional<base::time_point>> begins_at, closes_at;
-    for (const auto& lesson : now.lessons) {
+    for (const auto& lesson : structure.lessons) {
         ids.push_back(lesson.id);
         modules.push_back(lesson.module_id);
         positions.push_back(lesson.position);
@@ -404,7 +407,7 @@ async::task<structure_change> structure_store::save_structure(
         auto change = diff_structure(load_stored_structure(tx, course_id), facts.snapshot, graded);
 
         if (change.differs || is_first) {
-            write_structure(tx, course_id, change.now, is_first);
+            write_structure(tx, course_id, change.current, is_first);
             if (!change.vanished_modules.empty())
                 tx.exec(mark_modules_removed, course_id, change.vanished_modules);
             if (!change.removed.empty())
@@ -412,26 +415,26 @@ async::task<structure_change> structure_store::save_structure(
             if (!change.vanished_steps.empty())
                 tx.exec(mark_steps_removed, course_id, change.vanished_steps);
         }
-        int opaque = 0;
+        int unreadable_lessons = 0;
         std::vector<std::int64_t> readable_lesson_ids;
-        for (const auto& lesson : change.now.lessons)
+        for (const auto& lesson : change.current.lessons)
             if (lesson.opaque)
-                ++opaque;
+                ++unreadable_lessons;
             else
                 readable_lesson_ids.push_back(lesson.id);
-        tx.exec(lessons_read, course_id, readable_lesson_ids, claim.claimed_at);
+        tx.exec(mark_lessons_read, course_id, readable_lesson_ids, claim.claimed_at);
         if (facts.rating)
             tx.exec(record_rating, course_id, facts.rating->average, facts.rating->reviews);
         tx.wake_after_commit(schedule_topic);
-        tx.exec(structure_done, course_id, claim.claimed_at, facts.version_tag, facts.learners_count, opaque,
-            static_cast<std::int64_t>(interval.count()), facts.learners_group, change.vanished_steps,
-            facts.is_public);
+        tx.exec(mark_structure_synced, course_id, claim.claimed_at, facts.version_tag, facts.learners_count,
+            unreadable_lessons, static_cast<std::int64_t>(interval.count()), facts.learners_group,
+            change.vanished_steps, facts.is_public);
 
         if (change.differs || is_first || db::get<bool>(locked[0], "announce_structure")) {
             events::course_structure_synced synced;
             synced.course_id = course_id;
-            synced.modules = static_cast<int>(change.now.modules.size());
-            synced.lessons = static_cast<int>(change.now.lessons.size());
+            synced.modules = static_cast<int>(change.current.modules.size());
+            synced.lessons = static_cast<int>(change.current.lessons.size());
             synced.steps = change.steps;
             synced.lessons_without_tasks = change.lessons_without_tasks;
             synced.added_lesson_ids = change.added;

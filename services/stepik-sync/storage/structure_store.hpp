@@ -52,8 +52,8 @@ public:
     // message gets the claim again after a crash.
     async::task<std::optional<structure_claim>> claim_sync(std::int64_t course_id, base::uuid message_id);
 
-    // Stores the snapshot: rows, what changed, event. One transaction; a snapshot that began before one already stored
-    // changes nothing.
+    // Stores the snapshot and publishes course_structure_synced, in one transaction; a snapshot that began before one
+    // already stored changes nothing.
     async::task<structure_change> save_structure(
         const structure_claim& claim, const structure_facts& facts, events::cause cause);
 

@@ -11,7 +11,9 @@ namespace {
 constexpr int max_retry_seconds = 30;
 
 // A student is working on the first unpassed lesson at or after the furthest one in which they have just
-// solved a task. The SELECTs hide the lists from the planner, which would otherwise plan again on every call.
+// solved a task. The `union all` yields its first row: the stored values if no task was solved, else those of that
+// lesson, else null. The subqueries hide the arrays from PostgreSQL's planner, which would otherwise replan on every
+// call.
 constexpr db::statement mark_active{"learning.mark_active", R"(
     with lessons as (
       select lesson_id, gradable_steps, row_number() over (order by module_position, lesson_position) as place
@@ -50,7 +52,8 @@ constexpr db::statement mark_active{"learning.mark_active", R"(
       and e.stepik_user_id = c.student
       and e.stepik_user_id = any (array(select student from changed)))"};
 
-// If the sync has found a change, the planned backoff is out of date.
+// A student whose results have changed recently gets no backoff. A requested read stays awaited if this read failed, or
+// was planned before the request.
 // $1 course, $2 student, $3 backoff, $4 seconds until a retry, $5 seconds that a student counts as active,
 // $6 the read failed, $7 when the read was planned
 constexpr db::statement mark_polled{"learning.mark_polled", R"(
@@ -65,7 +68,7 @@ constexpr db::statement mark_polled{"learning.mark_polled", R"(
         end
     where course_id = $1::bigint and stepik_user_id = $2::bigint)"};
 
-// A student whom the course does not have yet is looked up instead.
+// A student who is not enrolled yet gets a lookup instead, which '-infinity' puts first in the queue.
 constexpr db::statement mark_awaited{"learning.mark_awaited", R"(
     with known as (
       update enrollments

@@ -10,19 +10,27 @@
 
 namespace coursegate::stepik_sync {
 
-// Two arrays of the same length. A student appears once for each lesson in which they solved a task, or with
-// lesson 0 if their results changed in another way, such as by a wrong submission.
+// Pairs of a student and a lesson, as two parallel arrays for SQL. A student appears once for each lesson in which they
+// solved a task, and with `no_lesson` if their results changed in another way, such as by a wrong submission.
 struct changed_results
 {
+    static constexpr std::int64_t no_lesson = 0;
+
     std::vector<std::int64_t> students;
     std::vector<std::int64_t> lessons;
+
+    void add(std::int64_t student_id, std::int64_t lesson_id)
+    {
+        students.push_back(student_id);
+        lessons.push_back(lesson_id);
+    }
 };
 
 // Makes the students active. Call it in the transaction that has written their progress.
 void record_activity(
     db::transaction& tx, std::int64_t course_id, const changed_results& changed, base::time_point read_at);
 
-// Records that a planned sync has ended, which decides when the next one is due.
+// Records that a scheduled poll of the student has ended, which decides when the next one is due.
 void record_poll(db::transaction& tx, const planned_poll& planned, bool has_failed);
 
 // Makes the students active, and due until one read succeeds. `students` has no duplicates.

@@ -35,8 +35,8 @@ constexpr db::statement enqueue_missing{"learning.enqueue_missing", R"(
         due_at = now(),
         not_found_count = 0)"};
 
-// Sweeps list students, but no page lists staff. So this looks up known staff, and visitors who study in no other course.
-// Only after a sweep with skipped pages may any account be missing. Keeps the results of earlier lookups.
+// Sweeps list students, but no page lists staff. So this looks up known staff, and visitors who study in no other
+// course. Only after a sweep with skipped pages may any account be missing. Keeps the results of earlier lookups.
 constexpr db::statement enqueue_unlisted{"learning.enqueue_unlisted", R"(
     with students as not materialized (
       select *
@@ -83,12 +83,12 @@ constexpr db::statement enqueue_unlisted{"learning.enqueue_unlisted", R"(
     order by stepik_user_id
     on conflict do nothing)"};
 
-constexpr db::statement clear_doubted_absences{"learning.clear_doubted_absences", R"(
+constexpr db::statement clear_unconfirmed_absences{"learning.clear_unconfirmed_absences", R"(
     update courses
     set unconfirmed_absences = 0
     where course_id = $1::bigint and unconfirmed_absences > 0)"};
 
-// A requested read is due since '-infinity', and goes first.
+// request_reads() sets due_at to '-infinity', so ordering by isfinite() puts requested reads first.
 constexpr db::statement claim_lookup{"learning.claim_lookup", R"(
     with next as (
       select l.course_id, l.stepik_user_id
@@ -160,8 +160,8 @@ constexpr db::statement read_absence{"learning.read_absence", R"(
     where c.course_id = $1::bigint
     group by c.course_id)"};
 
-// A page or a "Refresh progress" may have listed the student since. The empty response counts as a sync, so pages that
-// were read before it are ignored.
+// A page or a "Refresh progress" may have listed the student since. Setting last_read_at makes save_rows() ignore pages
+// that were read before the empty response.
 constexpr db::statement mark_left{"learning.mark_left", R"(
     update enrollments e
     set left_at = $3::timestamptz,
@@ -175,7 +175,7 @@ constexpr db::statement mark_left{"learning.mark_left", R"(
       and (e.is_teacher or e.last_read_at < c.good_sweep_started_at)
     returning true as has_left)"};
 
-constexpr db::statement doubt_absences{"learning.doubt_absences", R"(
+constexpr db::statement flag_unconfirmed_absences{"learning.flag_unconfirmed_absences", R"(
     update courses c
     set unconfirmed_absences = (
           select count(*)
@@ -203,7 +203,7 @@ void enqueue_student_lookups(db::transaction& tx, std::int64_t course_id, base::
 {
     tx.exec(delete_resolved, course_id, started_at);
     if (tx.exec(enqueue_missing, course_id, started_at).affected_rows() == 0)
-        tx.exec(clear_doubted_absences, course_id);
+        tx.exec(clear_unconfirmed_absences, course_id);
     tx.exec(enqueue_unlisted, course_id);
 }
 
@@ -232,14 +232,14 @@ async::task<rows_saved> lookup_store::record_enrolled(
         // No sweep lists staff, so only a daily lookup notices when a person stops being staff.
         if (saved.teachers > 0)
             tx.exec(postpone_lookup, claim.course.course_id, claim.stepik_user_id,
-                static_cast<std::int64_t>(staff_lookup_interval.count()), 0);
+                static_cast<std::int64_t>(staff_lookup_interval.count()), /*not_found_count=*/0);
         else
             tx.exec(delete_lookup, claim.course.course_id, claim.stepik_user_id);
         return saved;
     });
 }
 
-async::task<absence> lookup_store::record_absent(const lookup_claim& claim, base::time_point requested_at)
+async::task<absence> lookup_store::record_absent(const lookup_claim& claim, base::time_point read_at)
 {
     const auto course_id = claim.course.course_id;
     const auto sweep_interval =
@@ -253,15 +253,15 @@ async::task<absence> lookup_store::record_absent(const lookup_claim& claim, base
                 tx.exec(deprioritize_lookup, course_id, claim.stepik_user_id);
                 return absence::implausible;
             }
-            tx.exec(clear_doubted_absences, course_id);
-            if (tx.exec(mark_left, course_id, claim.stepik_user_id, requested_at).empty()) {
+            tx.exec(clear_unconfirmed_absences, course_id);
+            if (tx.exec(mark_left, course_id, claim.stepik_user_id, read_at).empty()) {
                 tx.exec(delete_lookup, course_id, claim.stepik_user_id);
                 return absence::recorded;
             }
             events::student_left event;
             event.course_id = course_id;
             event.stepik_user_id = claim.stepik_user_id;
-            event.left_at = requested_at;
+            event.left_at = read_at;
             outbox::add(tx, "stepik-sync", event);
             out = absence::left;
         }
@@ -302,7 +302,7 @@ async::task<void> lookup_store::flag_suspicious_absence(
     const lookup_claim& claim, std::chrono::seconds backoff)
 {
     co_await pool_.transact([&](db::transaction& tx) {
-        tx.exec(doubt_absences, claim.course.course_id);
+        tx.exec(flag_unconfirmed_absences, claim.course.course_id);
         tx.exec(postpone_course_lookups, claim.course.course_id, static_cast<std::int64_t>(backoff.count()));
     });
 }

@@ -47,8 +47,8 @@ public:
     async::task<rows_saved> record_enrolled(const lookup_claim& claim, const progress_snapshot& snapshot);
     // The person has no usable token, so the lookup is dropped until they connect Stepik.
     async::task<void> record_not_connected(const lookup_claim& claim);
-    // `requested_at`: when the last byte of the empty response arrived.
-    async::task<absence> record_absent(const lookup_claim& claim, base::time_point requested_at);
+    // `read_at`: when the last byte of the empty response arrived.
+    async::task<absence> record_absent(const lookup_claim& claim, base::time_point read_at);
 
     // Stepik rejected this lookup, or a token showed no enrollment. Only this student backs off, longer each time, and
     // all others go first.

@@ -10,7 +10,8 @@ BOOST_DESCRIBE_STRUCT(hint_evidence, (), (hits, misses))
 
 namespace {
 
-// A lesson may belong to several courses, so most strangers are not ours.
+// Returns the students who have yet to pass the lesson. Submitters without an account here are ignored: a lesson may
+// belong to several courses, so most of them are not this course's students.
 constexpr db::statement insert_hints{"learning.insert_hints", R"(
     with hinted as (
       insert into submission_hints (course_id, lesson_id, stepik_user_id)
@@ -27,7 +28,8 @@ constexpr db::statement insert_hints{"learning.insert_hints", R"(
       where (p.course_id, p.stepik_user_id, p.lesson_id) = (h.course_id, h.stepik_user_id, h.lesson_id)
         and p.passed))"};
 
-// The passes that were seen between the starts of two polls ($3, $4). The second poll must have listed each of them.
+// Counts the passes that were seen between the starts of two polls ($3, $4). A pass is a hit if a poll listed its
+// submission, and otherwise a miss.
 constexpr db::statement compare_hints_with_passes{"learning.compare_hints_with_passes", R"(
     select count(h.seen_at)::int as hits,
       (count(*) - count(h.seen_at))::int as misses
@@ -44,7 +46,7 @@ constexpr db::statement compare_hints_with_passes{"learning.compare_hints_with_p
       and p.seen_at <= $4)",
     db::keep_custom_plan};
 
-// A complete list that is shorter than the number of known passes is filtered.
+// If a complete list has fewer submissions ($3) than the lesson has known passes, Stepik filters it, which is one miss.
 constexpr db::statement compare_list_with_passes{"learning.compare_list_with_passes", R"(
     select (count(*) between 1 and $3::int)::int as hits,
       (count(*) > $3::int)::int as misses
@@ -60,7 +62,8 @@ constexpr db::statement update_lesson_poll{"learning.update_lesson_poll", R"(
         submission_ids = $4
     where course_id = $1 and step_id = $2)"};
 
-// Usually there is nothing to change, and then the course is not locked. Polls that end during a suspension don't count.
+// Usually there is nothing to change, and then the course is not locked. Polls that end during a suspension don't
+// count.
 constexpr db::statement lock_miss_score{"learning.lock_miss_score", R"(
     select hint_miss_score
     from courses

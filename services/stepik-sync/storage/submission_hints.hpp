@@ -12,9 +12,9 @@ struct submission_list
     bool is_complete = false;               // there is no second page
 };
 
-// Requests a read of each new student who has an account and has yet to pass the lesson. The list and the requests commit
-// together, so after a crash the next poll finds the same submissions new. Both functions return whether they have
-// suspended the course's hints.
+// Requests a read of each new student who has an account and has yet to pass the lesson. The list and the requests
+// commit together, so after a crash the next poll finds the same submissions new. Both functions return whether they
+// have suspended the course's hints.
 bool save_submission_list(db::transaction& tx, const planned_lesson_poll& poll, const submission_list& list);
 bool record_failed_lesson_poll(db::transaction& tx, const planned_lesson_poll& poll, bool is_outage);
 

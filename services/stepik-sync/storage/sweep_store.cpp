@@ -86,6 +86,7 @@ constexpr db::statement mark_structure_requested{"learning.mark_structure_reques
     on conflict (course_id) do update
     set structure_requested_at = now())"};
 
+// The self-join `old` gives sweep_due_at as it was before the update.
 constexpr db::statement begin_sweep{"learning.begin_sweep", R"(
     update courses c
     set sweep_due_at = 'infinity'
@@ -94,7 +95,7 @@ constexpr db::statement begin_sweep{"learning.begin_sweep", R"(
     returning old.sweep_due_at <= now() as is_requested,
       c.last_page, c.learners_count, c.page_rows, c.last_sweep_good,
       c.first_sweep_done_at is null as is_first,
-      c.deleted_step_ids <> '{}' as lacks_steps)"};
+      c.deleted_step_ids <> '{}' as has_deleted_steps)"};
 
 // When an author deletes a task, the rows of students who had not solved it don't change, although it may
 // have been their last open task. Clear their digests, so that this sweep decides them again.
@@ -181,8 +182,9 @@ constexpr db::statement count_outstanding{"learning.count_outstanding", R"(
     join sweeps s using (sweep_id)
     where s.finished_at is null and p.done_at is null and p.page <= coalesce(s.last_page, p.page))"};
 
-// Skips pages that wait for their turn, and claimed pages. The claim of a killed instance expires.
-constexpr db::statement stuck_pages{"learning.stuck_pages", R"(
+// Makes due again the pages that were published, but are neither done nor claimed. The claim of a killed instance
+// expires.
+constexpr db::statement reschedule_stuck_pages{"learning.reschedule_stuck_pages", R"(
     update sweep_pages p
     set failures = p.failures + 1,
         retry_at = now()
@@ -254,7 +256,7 @@ constexpr db::statement claim_page{"learning.claim_page", R"(
 // Counts the page once, even if two transactions finish it. The sweep's row is locked last, and briefly.
 // $1 sweep, $2 page, $3 rows read, $4 rows changed, $5 rows skipped, $6 new passes, $7 the page again if it
 // is the last one, otherwise null
-constexpr db::statement page_done{"learning.page_done", R"(
+constexpr db::statement count_page_as_done{"learning.count_page_as_done", R"(
     with done as (
       update sweep_pages
       set done_at = now(),
@@ -284,8 +286,8 @@ constexpr db::statement count_done{"learning.count_done", R"(
     from sweep_pages
     where sweep_id = $1::uuid and page <= $2::int and done_at is not null)"};
 
-// A sweep that has skipped a page and read nobody does not show that a withheld gradebook is back. Believing it would
-// delete the students' tokens.
+// In a course that uses students' tokens, a sweep that skipped a page and read no row is stored as failed. It does not
+// prove that the gradebook is readable again, and switching back would delete the students' tokens.
 constexpr db::statement end_sweep{"learning.end_sweep", R"(
     update sweeps
     set finished_at = now(),
@@ -369,7 +371,7 @@ constexpr db::statement lock_page{"learning.lock_page", R"(
     where sweep_id = $1::uuid and page = $2::int and done_at is null
     for update)"};
 
-constexpr db::statement page_failed{"learning.page_failed", R"(
+constexpr db::statement back_off_page{"learning.back_off_page", R"(
     update sweep_pages
     set failures = $3::int,
         claimed_by = null,
@@ -377,7 +379,7 @@ constexpr db::statement page_failed{"learning.page_failed", R"(
         retry_at = now() + $4::bigint * interval '1 second'
     where sweep_id = $1::uuid and page = $2::int)"};
 
-constexpr db::statement sweep_alive{"learning.sweep_alive", R"(
+constexpr db::statement record_sweep_progress{"learning.record_sweep_progress", R"(
     update sweeps
     set last_progress_at = now()
     where sweep_id = $1::uuid and finished_at is null)"};
@@ -471,14 +473,14 @@ struct page_facts
     bool is_skipped = false;
 };
 
-// The done mark, and what follows from it: the next pages, or the end of the sweep.
+// Marks the page done, and then schedules the next pages or ends the sweep.
 void mark_page_done(db::transaction& tx, const page_claim& claim, const page_facts& facts,
     const events::cause& cause, page_saved& saved)
 {
-    const auto rows = tx.exec(page_done, claim.sweep_id, claim.page, facts.read, facts.changed, facts.skipped,
-        facts.passes, facts.last_page);
+    const auto rows = tx.exec(count_page_as_done, claim.sweep_id, claim.page, facts.read, facts.changed,
+        facts.skipped, facts.passes, facts.last_page);
     if (rows.empty())
-        return; // the sweep ended meanwhile; the rows are saved all the same
+        return; // the sweep ended meanwhile; the rows are still saved
     const auto row = rows[0];
     const auto last_page = db::get_optional<int>(row, "last_page");
     if (last_page) {
@@ -501,7 +503,7 @@ void mark_page_done(db::transaction& tx, const page_claim& claim, const page_fac
     // Beyond the expected end, pages are discovered one by one. Each takes the place of the page before it,
     // because waiting for the next plan would limit the sweep to one page a second.
     if (last_page_needed == scheduled + 1)
-        publish_due_pages(tx, claim.course.course_id, 1, db::get<std::int64_t>(row, "term"), cause);
+        publish_due_pages(tx, claim.course.course_id, /*count=*/1, db::get<std::int64_t>(row, "term"), cause);
 }
 
 // False if the sweep has to fail instead. The students of a skipped page are looked up one by one after the sweep.
@@ -516,7 +518,7 @@ bool skip_page(db::transaction& tx, const page_claim& claim)
     page_saved ignored;
     mark_page_done(tx, claim,
         {.last_page = claim.page >= expected ? std::optional(claim.page) : std::nullopt, .is_skipped = true},
-        {}, ignored);
+        /*cause=*/{}, ignored);
     return true;
 }
 
@@ -533,8 +535,8 @@ void record_page_failure(db::transaction& tx, const page_claim& claim, bool is_p
             finish_sweep(tx, claim.sweep_id, sweep_outcome::failed);
         return;
     }
-    tx.exec(page_failed, claim.sweep_id, claim.page, failures, static_cast<std::int64_t>(backoff->count()));
-    tx.exec(sweep_alive, claim.sweep_id);
+    tx.exec(back_off_page, claim.sweep_id, claim.page, failures, static_cast<std::int64_t>(backoff->count()));
+    tx.exec(record_sweep_progress, claim.sweep_id);
 }
 
 // One transaction of the schedule's leader.
@@ -587,7 +589,7 @@ struct schedule_run
             db::get_optional<int>(course, "learners_count"), db::get<int>(course, "page_rows"));
         const int pages = pages_at_start(expected, db::get<bool>(course, "last_sweep_good"));
         const auto sweep_id = base::new_uuid();
-        if (db::get<bool>(course, "lacks_steps"))
+        if (db::get<bool>(course, "has_deleted_steps"))
             tx.exec(invalidate_row_digests, course_id);
         tx.exec(drop_old_pages, course_id);
         tx.exec(insert_sweep, sweep_id, course_id, term, db::get<bool>(course, "is_first"), expected, pages,
@@ -627,7 +629,7 @@ struct schedule_run
             return;
         const auto sweep_id = db::get<base::uuid>(row, "id");
         bool has_exhausted_page = false;
-        for (const auto& stuck : tx.exec(stuck_pages, sweep_id))
+        for (const auto& stuck : tx.exec(reschedule_stuck_pages, sweep_id))
             has_exhausted_page |= !page_backoff(db::get<int>(stuck, "failures"));
         tx.exec(adopt_sweep, sweep_id, term); // messages of an earlier leader are void from here on
         if (has_exhausted_page)
@@ -672,8 +674,9 @@ async::task<schedule_report> sweep_store::run_schedule_tick(std::set<planned_cal
         for (const auto& [course_id, course] : courses)
             if (course.is_sweep_due)
                 run.start_sweep(course_id);
-        const auto demand = read_polling_demand(
-            tx, courses, {settings_.requests_per_second, settings_.concurrency}, calls_in_flight);
+        const auto demand = read_polling_demand(tx, courses,
+            {.calls_per_second = settings_.requests_per_second, .concurrency = settings_.concurrency},
+            calls_in_flight);
         const auto plan = plan_calls(demand.courses, demand.budget, rotation_, now.count());
         run.execute_plan(plan, demand, courses);
         rotation_ = plan.rotation; // if the transaction fails, a course loses one turn

@@ -27,7 +27,7 @@ struct page_claim
     base::uuid sweep_id;
     int page = 0;
     bool is_first_sweep = false;
-    std::optional<int> learners_count{}; // as the course last said
+    std::optional<int> learners_count{}; // as Stepik's course object last said
     bool was_unhealthy = false;          // the connection's health has an error to clear if this page works
     base::time_point claimed_at{};       // the database's clock at claimed_at_steady
     std::chrono::steady_clock::time_point claimed_at_steady{};
@@ -56,8 +56,8 @@ struct schedule_report
     int pages_retried = 0;
     int structures_due = 0;
     int requests_expired = 0;
-    std::vector<planned_poll> student_polls{};       // for the caller to make
-    std::vector<planned_lesson_poll> lesson_polls{}; // the same
+    std::vector<planned_poll> student_polls{};       // the caller makes these polls
+    std::vector<planned_lesson_poll> lesson_polls{}; // and these
     bool is_budget_used_up = false;
     double idle_seconds = 0; // until another tick is needed, unless a commit names schedule_topic
 };

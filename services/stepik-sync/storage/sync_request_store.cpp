@@ -37,7 +37,7 @@ constexpr db::statement start_check{"learning.start_check", R"(
     set request_id = excluded.request_id,
         requested_at = now()
     where c.request_id = excluded.request_id or c.requested_at < now() - $4::bigint * interval '1 second'
-    returning true as may)"};
+    returning true as may_call)"};
 
 constexpr db::statement read_check{"learning.read_check", R"(
     select ceil(extract(epoch from requested_at + $3::bigint * interval '1 second' - now()))::int

@@ -1,4 +1,4 @@
-// "Refresh progress": one student, one call, one response.
+// Stores "Refresh progress" requests, their cooldown for each student, and their responses.
 //
 // learning.sync_requests keys everything by the request's id, so a message delivered twice, or again after a crash,
 // ends in one response: the response's event commits with the row that marks the request as answered.

@@ -11,7 +11,8 @@ BOOST_DESCRIBE_STRUCT(stored_tokens, (), (stepik_user_id, connection_id, refresh
 
 namespace {
 
-// $1 and $2 are a range of ids. A student who connects again may have enrolled since the last lookup.
+// $1 and $2 are a range of ids. A student who connects again may have enrolled since the last lookup, so their lookups
+// become due.
 constexpr db::statement insert_connections{"learning.insert_connections", R"(
     with adopted as (
       insert into student_tokens as t (stepik_user_id, connection_id, connected_at)
@@ -62,7 +63,8 @@ constexpr db::statement release_tokens{"learning.release_tokens", R"(
     set refresh_claimed_until = now() + $4::bigint * interval '1 second'
     where stepik_user_id = $1 and connection_id = $2 and refresh_count = $3)"};
 
-// Clears lost_at: if this instance outlasted its claim, another one may have been rejected the used token.
+// Clears lost_at: if this instance's claim expired, another instance may have sent the spent refresh token, been
+// rejected, and marked the connection as lost.
 // $1 student, $2 connection, $3 refreshes before this one, $4 access token, $5 refresh token, $6 seconds
 // until the access token expires
 constexpr db::statement replace_tokens{"learning.replace_tokens", R"(

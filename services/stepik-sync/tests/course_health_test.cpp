@@ -81,7 +81,7 @@ TEST_CASE("each problem has its message")
         {"steps_without_grades",
             "1 task is missing from the gradebook, so it is not required to pass its lesson: "
             "lesson “Loops”, step 3.",
-            false, [](auto& f) { f.ungraded_step_ids = {{"Loops", 3}}; }},
+            false, [](auto& f) { f.ungraded_steps = {{"Loops", 3}}; }},
         {"rows_skipped", "3 rows", false, [](auto& f) { f.skipped_rows = 3; }},
         {"students_missing", "30 students are missing", true, [](auto& f) { f.unconfirmed_absences = 30; }},
     };
@@ -143,7 +143,7 @@ TEST_CASE("many absent steps are counted, not all listed")
 {
     auto facts = healthy_facts();
     for (int i = 1; i <= 8; ++i)
-        facts.ungraded_step_ids.push_back({"Loops", i});
+        facts.ungraded_steps.push_back({"Loops", i});
     const auto found = diagnose_connection(facts, noon);
     REQUIRE(found.size() == 1);
     CHECK_THAT(

@@ -45,9 +45,9 @@ structure_snapshot sample_structure()
 known_structure as_stored(const structure_change& change, const known_structure& before = {})
 {
     known_structure out;
-    out.modules = change.now.modules;
+    out.modules = change.current.modules;
     std::set<std::int64_t> present_ids;
-    for (const auto& lesson : change.now.lessons) {
+    for (const auto& lesson : change.current.lessons) {
         present_ids.insert(lesson.id);
         out.lessons.push_back({lesson.id, lesson.module_id, lesson.position, lesson.title,
             static_cast<int>(lesson.steps.size()), lesson.gradable_steps(), false});
@@ -66,7 +66,7 @@ known_structure as_stored(const structure_change& change, const known_structure&
 
 const course_lesson& find_lesson(const structure_change& change, std::int64_t id)
 {
-    for (const auto& l : change.now.lessons)
+    for (const auto& l : change.current.lessons)
         if (l.id == id)
             return l;
     throw std::out_of_range("no such lesson");

@@ -8,7 +8,7 @@ namespace {
 http::client_settings http_client_settings(std::size_t bots)
 {
     http::client_settings out;
-    // Per bot: connections for its messages, and for immediate answers to buttons.
+    // Per bot: 96 connections for its messages (sender_settings::max_concurrent_calls), and 16 for answers to buttons.
     out.connections_per_host = 16 + 112 * bots;
     return out;
 }

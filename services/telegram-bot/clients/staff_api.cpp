@@ -203,9 +203,9 @@ async::task<gateway_response> staff_api::post(std::string path, nlohmann::json b
 async::task<gateway_result<today_summary>> staff_api::fetch_today_summary(
     std::string language, std::string time_zone)
 {
-    const auto a =
+    const auto response =
         co_await get("/v1/today?lang=" + language + "&time_zone=" + base::percent_encode(time_zone));
-    co_return parse_response<today_summary>(a, [](const nlohmann::json& object) {
+    co_return parse_response<today_summary>(response, [](const nlohmann::json& object) {
         today_summary out{string_field(object, "headline"), {}};
         for (const auto& line : object.at("lines")) {
             const auto& next = line.at("actions").at(0);
@@ -218,9 +218,9 @@ async::task<gateway_result<today_summary>> staff_api::fetch_today_summary(
 
 async::task<gateway_result<std::vector<failure_group>>> staff_api::list_failures()
 {
-    const auto a = co_await get("/v1/failures?limit=100");
+    const auto response = co_await get("/v1/failures?limit=100");
     co_return parse_response<std::vector<failure_group>>(
-        a, list_parser<failure_group>("failures", parse_failure_group));
+        response, list_parser<failure_group>("failures", parse_failure_group));
 }
 
 async::task<gateway_result<std::vector<dead_letter_queue>>> staff_api::list_dead_letters()
@@ -244,16 +244,16 @@ async::task<gateway_result<std::vector<found_student>>> staff_api::find_students
 
 async::task<gateway_result<found_student>> staff_api::fetch_student(base::uuid id)
 {
-    const auto a = co_await get("/v1/users/" + base::to_string(id));
-    co_return parse_response<found_student>(a, parse_student);
+    const auto response = co_await get("/v1/users/" + base::to_string(id));
+    co_return parse_response<found_student>(response, parse_student);
 }
 
 async::task<gateway_result<std::vector<student_course>>> staff_api::list_lessons(
     base::uuid id, std::string language)
 {
-    const auto a = co_await get("/v1/users/" + base::to_string(id) + "/lessons?lang=" + language);
+    const auto response = co_await get("/v1/users/" + base::to_string(id) + "/lessons?lang=" + language);
     co_return parse_response<std::vector<student_course>>(
-        a, list_parser<student_course>("courses", parse_course));
+        response, list_parser<student_course>("courses", parse_course));
 }
 
 async::task<gateway_result<lesson_trail>> staff_api::explain_access(
@@ -276,16 +276,16 @@ async::task<gateway_result<base::uuid>> staff_api::request_lock_or_unlock(bool i
     body["reason"] = std::move(reason);
     if (!message_to_student.empty())
         body["message_to_student"] = std::move(message_to_student);
-    const auto a =
+    const auto response =
         co_await post(is_unlock ? "/v1/grants" : "/v1/revocations", std::move(body), std::move(key));
-    co_return parse_response<base::uuid>(a,
+    co_return parse_response<base::uuid>(response,
         [](const nlohmann::json& object) { return uuid_field(object, "request_id").value_or(base::uuid{}); });
 }
 
 async::task<gateway_result<staff_request>> staff_api::fetch_request(base::uuid request_id)
 {
-    const auto a = co_await get("/v1/requests/" + base::to_string(request_id));
-    co_return parse_response<staff_request>(a, parse_staff_request);
+    const auto response = co_await get("/v1/requests/" + base::to_string(request_id));
+    co_return parse_response<staff_request>(response, parse_staff_request);
 }
 
 async::task<gateway_result<std::int64_t>> staff_api::retry_failures(
@@ -296,8 +296,8 @@ async::task<gateway_result<std::int64_t>> staff_api::retry_failures(
     body["provider_reason"] = group.reason;
     body["needs_manual_action"] = group.needs_manual_action;
     body["reason"] = std::move(reason);
-    const auto a = co_await post("/v1/failures/retry", std::move(body), std::move(key));
-    co_return parse_response<std::int64_t>(a,
+    const auto response = co_await post("/v1/failures/retry", std::move(body), std::move(key));
+    co_return parse_response<std::int64_t>(response,
         [](const nlohmann::json& object) { return static_cast<std::int64_t>(object.at("requests").size()); });
 }
 
@@ -306,9 +306,9 @@ async::task<gateway_result<bool>> staff_api::redrive_dead_letters(
 {
     nlohmann::json body;
     body["reason"] = std::move(reason);
-    const auto a =
+    const auto response =
         co_await post("/v1/dead-letters/" + base::percent_encode(queue), std::move(body), std::move(key));
-    co_return parse_response<bool>(a, [](const nlohmann::json&) { return true; });
+    co_return parse_response<bool>(response, [](const nlohmann::json&) { return true; });
 }
 
 } // namespace coursegate::telegram_bot

@@ -28,7 +28,7 @@ struct gateway_result
     const T* operator->() const { return &*value; }
 };
 
-// What the site's page Today says, in the reader's language.
+// The content of the site's page Today, in the staff member's language.
 struct today_summary
 {
     struct line
@@ -153,8 +153,7 @@ public:
     async::task<gateway_result<lesson_trail>> explain_access(
         base::uuid id, std::int64_t course_id, std::int64_t lesson_id, std::string language);
 
-    // Returns the request to watch.
-    // `message_to_student` may be empty: a neutral sentence.
+    // Returns the id of the request, for fetch_request(). An empty `message_to_student` selects the default sentence.
     async::task<gateway_result<base::uuid>> request_lock_or_unlock(bool is_unlock, base::uuid id,
         std::int64_t course_id, std::int64_t lesson_id, std::string reason, std::string message_to_student,
         std::string key);

@@ -41,7 +41,7 @@ public:
     async::task<base::result<telegram_response>> call(std::string bot, std::string method, std::string body,
         std::chrono::milliseconds deadline = std::chrono::seconds(10));
 
-    // Uploads a PNG as a message without sound. `caption` is Telegram's HTML. Responses and errors as for call().
+    // Sends a PNG. `parameters` are sendPhoto's other fields, such as the caption. Responses and errors as for call().
     async::task<base::result<telegram_response>> send_photo(const std::string& bot, std::int64_t chat_id,
         const std::string& png, const std::map<std::string, std::string>& parameters,
         std::chrono::milliseconds deadline);
@@ -51,7 +51,7 @@ public:
     async::task<base::result<std::string>> download_file(
         std::string bot, std::string path, std::size_t limit);
 
-    // Telegram's id of the bot whose token this process has under the name: the number before the colon.
+    // The bot's Telegram id, which is the part of its token before the colon.
     std::int64_t bot_id(const std::string& bot) const;
 
 private:

@@ -51,8 +51,8 @@ class batch_sizer
 public:
     using time = std::chrono::steady_clock::time_point;
 
-    // How many messages to add, when `settled_count` have been settled since the start and `ready_count` are ready to go
-    // out.
+    // How many messages to add, when `settled_count` have been settled since the start and `ready_count` are ready to
+    // go out.
     int next_batch_size(time now, int settled_count, int ready_count) const;
     void record_progress(time now, int settled_count);
     // The delay until the next check, when `ready_count` messages are ready.

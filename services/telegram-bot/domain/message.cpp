@@ -35,7 +35,7 @@ bool is_email(std::string_view text)
            std::all_of(text.begin() + static_cast<std::ptrdiff_t>(at_sign) + 1, text.end(), is_email_char);
 }
 
-// The end of the character that begins at `at_sign`. An invalid byte counts as one character.
+// The end of the character that begins at `position`. An invalid byte counts as one character.
 std::size_t next_char_offset(std::string_view text, std::size_t position)
 {
     ++position;

@@ -107,10 +107,10 @@ message_content translate_default_text(
 {
     for (const auto trigger : automation_triggers)
         for (const auto written_in : texts::languages) {
-            const auto ready = default_message(catalogue, trigger, written_in);
-            if (content.subject == ready.subject)
+            const auto defaults = default_message(catalogue, trigger, written_in);
+            if (content.subject == defaults.subject)
                 content.subject = default_message(catalogue, trigger, language).subject;
-            if (content.text == ready.text)
+            if (content.text == defaults.text)
                 content.text = default_message(catalogue, trigger, language).text;
         }
     return content;

@@ -20,8 +20,8 @@ inline bool is_fixed_topic(std::string_view topic)
     return topic == events::topics::purchases || topic == events::topics::account;
 }
 
-// Nobody is left without a way to stop unsolicited messages. Students turn a topic off, where the message has one
-// that is about their studies; a block would silence their own course.
+// Everybody must have a way to stop unsolicited messages. Students are pointed to the settings where the topic has a
+// switch, because blocking the sender would also silence their own course.
 inline opt_out choose_opt_out(std::string_view topic, bool is_unsolicited, bool is_student)
 {
     const bool is_fixed = is_fixed_topic(topic);

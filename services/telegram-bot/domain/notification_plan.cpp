@@ -12,7 +12,8 @@ void set_if_earlier(std::optional<base::time_point>& earliest, base::time_point 
     earliest = earliest ? std::min(*earliest, time) : time;
 }
 
-// Each grant triggers a check at once; this poll catches changes that come without a grant.
+// Each grant triggers a check at once; this poll catches changes that come without a grant. The delay equals the
+// unlock's age, which gives exponential backoff.
 base::time_point next_poll_time(const lesson_unlock& unlock, base::time_point now)
 {
     const base::duration age = now - unlock.enqueued_at;
@@ -58,8 +59,8 @@ notification_plan plan_notifications(const std::vector<lesson_unlock>& waiting,
     }
 
     std::set<std::int64_t> courses;
-    for (const auto& o : backfill)
-        courses.insert(o.course_id);
+    for (const auto& unlock : backfill)
+        courses.insert(unlock.course_id);
     for (const auto course : courses) {
         std::vector<lesson_unlock> course_unlocks;
         std::copy_if(backfill.begin(), backfill.end(), std::back_inserter(course_unlocks),
@@ -68,7 +69,7 @@ notification_plan plan_notifications(const std::vector<lesson_unlock>& waiting,
             [](const lesson_unlock& a, const lesson_unlock& b) { return a.enqueued_at < b.enqueued_at; });
         const base::time_point summary_due_at = last->enqueued_at + summary_delay;
         const bool is_due = now - first->enqueued_at >= max_summary_delay ||
-                            (summary_due_at <= now && !course_unlocks.front().course_has_pending);
+                            (summary_due_at <= now && !course_unlocks.front().course_has_unlocking_lesson);
         if (is_due)
             out.to_notify.insert(out.to_notify.end(), course_unlocks.begin(), course_unlocks.end());
         else

@@ -19,7 +19,7 @@ struct lesson_unlock
     {
         unlocked,
         pending, // another part is still being unlocked, or something blocks it for now
-        locked,  // by a person
+        locked,  // staff have locked it since
     };
 
     std::int64_t course_id = 0;
@@ -29,11 +29,11 @@ struct lesson_unlock
     bool is_backfill = false;
     base::time_point enqueued_at{};
     bool has_telegram_failed = false;
-    // The course's summary was sent: later backfill unlocks without a notification.
+    // The course's summary was already sent, so further backfill gets no notification.
     bool is_summary_sent = false;
     lesson_status status = lesson_status::unlocked;
-    bool course_has_pending = false; // some lesson of the course is being unlocked
-    bool is_played = false;          // the student has pressed Watch already
+    bool course_has_unlocking_lesson = false; // some lesson of the course is being unlocked
+    bool is_played = false;                   // the student has pressed Watch already
 };
 
 // The wait before a notification, so that lessons that unlock together share it.

@@ -18,7 +18,7 @@ struct page
 {
     std::int64_t current = 1; // from 1
     std::int64_t total = 1;
-    std::size_t from = 0; // of the list, `to` not included
+    std::size_t from = 0; // the page holds the items [from, to)
     std::size_t to = 0;
 };
 

@@ -58,12 +58,12 @@ profile_settings profile_settings_of(
 
 pipeline::pipeline(runtime::slice_daemon& daemon, bot_context& ctx, api_clients& clients, const config& cfg)
     : intake_database_(daemon.executor(), intake_pool_settings(daemon.configuration().database)),
-      messages_(daemon.executor(), ctx, clients.telegram,
+      sender_(daemon.executor(), ctx, clients.telegram,
           {.instance = daemon.configuration().instance, .limits = cfg.limits}),
       dispatcher_(daemon.executor(), ctx, handler_for, {.instance = daemon.configuration().instance}),
       checkout_(intake_database_, ctx, clients.payments),
       intake_(daemon.executor(), clients.telegram, checkout_, dispatcher_),
-      polls_(daemon.executor(), intake_database_, clients.polling, intake_, polled_bots(cfg),
+      poller_(daemon.executor(), intake_database_, clients.polling, intake_, polled_bots(cfg),
           {.instance = daemon.configuration().instance}),
       webhooks_(daemon.executor(), intake_database_, intake_, webhook_secrets(cfg, daemon.keys())),
       server_(daemon.executor(), webhook_server_settings(cfg, daemon.configuration().admin_host),
@@ -73,7 +73,7 @@ pipeline::pipeline(runtime::slice_daemon& daemon, bot_context& ctx, api_clients&
 
 runtime::daemon::components pipeline::components()
 {
-    return {intake_database_, messages_, dispatcher_, intake_, polls_, server_, profile_};
+    return {intake_database_, sender_, dispatcher_, intake_, poller_, server_, profile_};
 }
 
 } // namespace coursegate::telegram_bot

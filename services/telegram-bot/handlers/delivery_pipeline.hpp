@@ -27,11 +27,11 @@ public:
 
 private:
     db::pool intake_database_;
-    sender messages_;
+    sender sender_;
     dispatcher dispatcher_;
     checkout_handler checkout_;
     update_intake intake_;
-    poller polls_;
+    poller poller_;
     webhooks webhooks_;
     http::server server_;
     bot_profile profile_;

@@ -80,9 +80,9 @@ constexpr std::array<entry, 5> prompts{{
 template <std::size_t N>
 update_handler find_route(const std::array<entry, N>& routes, std::string_view name)
 {
-    for (const auto& [route_name, u] : routes)
+    for (const auto& [route_name, handler] : routes)
         if (route_name == name)
-            return u;
+            return handler;
     return nullptr;
 }
 

@@ -11,17 +11,17 @@ BOOST_DESCRIBE_STRUCT(automated_message, (), (course_id, is_enabled, subject, te
 
 namespace {
 
-constexpr db::statement select_automatic{"telegram.select_automatic", R"(
+constexpr db::statement select_automated_message{"telegram.select_automated_message", R"(
     select course_id, is_enabled, subject, body as text, is_offer, changed_by from telegram.automated_messages
     where course_id = $1 and audience = $2)"};
 
-constexpr db::statement upsert_automatic{"telegram.upsert_automatic", R"(
+constexpr db::statement upsert_automated_message{"telegram.upsert_automated_message", R"(
     insert into telegram.automated_messages (course_id, audience, is_enabled, subject, body, is_offer, changed_by)
     values ($1, $2, $3, $4, $5, $6, $7)
     on conflict (course_id, audience) do update
     set is_enabled = $3, subject = $4, body = $5, is_offer = $6, changed_by = $7, checked_at = '-infinity')"};
 
-constexpr db::statement take_due_automatic{"telegram.take_due_automatic", R"(
+constexpr db::statement claim_due_automation{"telegram.claim_due_automation", R"(
     update telegram.automated_messages set checked_at = now() where (course_id, audience) = (
       select course_id, audience from telegram.automated_messages
       where is_enabled and checked_at < now() - interval '10 minutes' order by checked_at limit 1 for update skip locked)
@@ -40,7 +40,7 @@ nlohmann::json audit_log_json(const automated_message& automated)
 
 automated_message load_automated_message(db::transaction& tx, std::int64_t course_id, audience::kind segment)
 {
-    auto out = db::read_first<automated_message>(tx.exec(select_automatic, course_id, segment))
+    auto out = db::read_first<automated_message>(tx.exec(select_automated_message, course_id, segment))
                    .value_or(automated_message{});
     out.course_id = course_id;
     out.trigger = segment;
@@ -52,8 +52,8 @@ void save_automated_message(db::transaction& tx, const site::actor& by, const au
     const auto before = audit_log_json(load_automated_message(tx, automated.course_id, automated.trigger));
     if (before == audit_log_json(automated))
         return;
-    tx.exec(upsert_automatic, automated.course_id, automated.trigger, automated.is_enabled, automated.subject,
-        automated.text, automated.is_offer, automated.changed_by);
+    tx.exec(upsert_automated_message, automated.course_id, automated.trigger, automated.is_enabled,
+        automated.subject, automated.text, automated.is_offer, automated.changed_by);
     const auto target = "course/" + std::to_string(automated.course_id) + "/automatic-letter/" +
                         std::string(base::name_of(automated.trigger));
     site::write_audit(
@@ -62,7 +62,7 @@ void save_automated_message(db::transaction& tx, const site::actor& by, const au
 
 std::optional<automated_message> claim_due_automated_message(db::transaction& tx)
 {
-    const auto rows = tx.exec(take_due_automatic);
+    const auto rows = tx.exec(claim_due_automation);
     auto out = db::read_first<automated_message>(rows);
     if (out)
         out->trigger = parse_audience(db::get<std::string>(rows[0], "audience")).value().segment;

@@ -24,11 +24,11 @@ struct automated_message
 
 // A message that nobody has set is off, and has the default content.
 automated_message load_automated_message(db::transaction& tx, std::int64_t course_id, audience::kind segment);
-// Also writes to the audit log. A message that is on becomes due at once.
+// Also writes to the audit log. An enabled message becomes due at once.
 void save_automated_message(db::transaction& tx, const site::actor& by, const automated_message& automated);
 
-// A message that is on and was last checked ten minutes ago; nullopt if there is none. Marks it as checked, so that no
-// other instance takes it.
+// Claims an enabled message that has not been checked for ten minutes, so that no other instance checks it; nullopt if
+// there is none.
 std::optional<automated_message> claim_due_automated_message(db::transaction& tx);
 
 bool is_course_archived(db::transaction& tx, std::int64_t course_id);

@@ -19,7 +19,9 @@ BOOST_DESCRIBE_STRUCT(recipient_outcome, (), (user_id, email, outcome))
 
 namespace {
 
-// Statements about an audience are planned per call: most conditions are unused.
+// Statements about an audience are planned per call, because each call uses few of their conditions. $1 to $10 are the
+// parameters of resolve_recipients() (see exec_recipient_query). The preview shows a stranger's name only to the admin
+// token (the nil id), to staff of the whole school, or to a writer who has that person as a contact.
 
 // The example names nobody who was only given something.
 constexpr db::statement select_preview{"telegram.select_preview", R"(
@@ -43,7 +45,7 @@ constexpr db::statement select_preview{"telegram.select_preview", R"(
 constexpr db::statement select_count_without_account{
     "telegram.select_count_without_account", "select people from telegram.count_without_account($1)"};
 
-constexpr db::statement select_recipient{"telegram.select_recipient", R"(
+constexpr db::statement select_recipient_profile{"telegram.select_recipient_profile", R"(
     select c.course_id, coalesce(nullif(
         accounts.visible_name($1::uuid, case when not $4::boolean then $2::bigint[] end, 'user/' || $3::uuid), ''), n.email) as name,
       p.risk_type as need
@@ -62,10 +64,11 @@ constexpr db::statement select_recipient{"telegram.select_recipient", R"(
       e.has_access is false, e.last_viewed desc nulls last, c.course_id limit 1)"};
 
 // Two broadcasts at once must not share the daily limit or a trigger. One lock for all: broadcasts are rare.
-constexpr db::statement lock_addressees{"telegram.lock_addressees",
+constexpr db::statement lock_recipient_selection{"telegram.lock_recipient_selection",
     "select pg_advisory_xact_lock(hashtextextended('telegram.resolve_recipients', 0))"};
 
-// Telegram goes before email, which is slower.
+// Recipients who get no message come first, then Telegram, then email, which is slower. An automated message ($7) lists
+// only those who get it.
 constexpr db::statement select_recipients{"telegram.select_recipients", R"(
     select user_id, course_id, chat_id, is_stranger and outcome is null as is_stranger, coalesce(outcome, '') as outcome,
       coalesce(occasion, '') as occasion
@@ -91,7 +94,7 @@ constexpr db::statement begin_sending{"telegram.begin_sending", R"(
     where broadcast_id = $1)"};
 
 // A recipient has one token for all messages of a course, so the link of an old message keeps working.
-constexpr db::statement update_routes{"telegram.update_routes", R"(
+constexpr db::statement assign_transports{"telegram.assign_transports", R"(
     with found as materialized (
       select r.ordinal, r.user_id, coalesce(r.course_id, $3) as course_id, w.bot from telegram.broadcast_recipients r
       cross join lateral telegram.delivery_route(r.user_id, coalesce(r.course_id, $3), $4, $5, $6, $7) w
@@ -118,21 +121,21 @@ constexpr db::statement update_routes{"telegram.update_routes", R"(
     order by f.ordinal)",
     db::plan_each_call};
 
-// The first conditions only spare most recipients the call of delivery_route().
+// `maybe_unsubscribed` is a cheap filter that spares most recipients the call of delivery_route(), which decides.
 constexpr db::statement withdraw_unwanted{"telegram.withdraw_unwanted", R"(
-    with doubtful as materialized (select r.* from telegram.broadcast_recipients r
+    with maybe_unsubscribed as materialized (select r.* from telegram.broadcast_recipients r
       where r.broadcast_id = $1 and r.outcome is null and r.bot <> '' and r.user_id in (
         select user_id from accounts.v_blocked_senders
         union all select user_id from accounts.v_notification_settings where 'news' = any (muted_topics))),
     dropped as (update telegram.messages m set state = 'dropped', done_at = now()
-      from doubtful d cross join lateral telegram.delivery_route(d.user_id, d.course_id, $2, false, $3, true) w
+      from maybe_unsubscribed d cross join lateral telegram.delivery_route(d.user_id, d.course_id, $2, false, $3, true) w
       where w.bot is null and m.bot = d.bot and m.key = 'broadcast/' || $1::uuid || '/' || d.chat_id
         and m.state = 'waiting' and m.claimed_by is null returning d.ordinal)
     update telegram.broadcast_recipients set outcome = 'declined'
     where broadcast_id = $1 and ordinal = any (array(select ordinal from dropped)))",
     db::plan_each_call};
 
-constexpr db::statement select_headers{"telegram.select_headers", R"(
+constexpr db::statement select_email_headers{"telegram.select_email_headers", R"(
     select n.email, f.reply_to, u.token
     from telegram.broadcast_recipients r join telegram.broadcasts b using (broadcast_id)
     cross join lateral (select coalesce(r.course_id, b.course_id) as id) course
@@ -142,14 +145,14 @@ constexpr db::statement select_headers{"telegram.select_headers", R"(
     cross join lateral telegram.personalization_data($1, course.id, b.written_by) f
     where r.user_id = $1 and r.email_id = $2 and w.bot is not null)"};
 
-constexpr db::statement select_outcomes{"telegram.select_outcomes", R"(
+constexpr db::statement select_recipient_outcomes{"telegram.select_recipient_outcomes", R"(
     select v.user_id, v.outcome, coalesce(n.email, '') as email from telegram.v_broadcast_recipients v
     left join accounts.v_notification_settings n using (user_id)
     where v.broadcast_id = $1 and v.ordinal > $2 and v.ordinal <= $2::int + $3::int order by v.ordinal)"};
 
 // A message that is still pending is not moved: the account that stays may be a recipient too.
 constexpr db::statement move_recipient{"telegram.move_recipient", R"(
-    with letters as (update telegram.broadcast_recipients set user_id = $2 where user_id = $1 and outcome is not null),
+    with recipient_rows as (update telegram.broadcast_recipients set user_id = $2 where user_id = $1 and outcome is not null),
       own as (update telegram.broadcasts set student = $2 where student = $1),
       links as (update telegram.unsolicited_notifications set user_id = $2, deduplication_key = deduplication_key || '/' || $1::uuid
         where user_id = $1 and deduplication_key like 'letters/%')
@@ -158,7 +161,7 @@ constexpr db::statement move_recipient{"telegram.move_recipient", R"(
 
 // A recipient's row stays without the person, so that the broadcast's counts add up.
 constexpr db::statement delete_recipient{"telegram.delete_recipient", R"(
-    with letters as (update telegram.broadcast_recipients set user_id = '00000000-0000-0000-0000-000000000000', chat_id = 0
+    with recipient_rows as (update telegram.broadcast_recipients set user_id = '00000000-0000-0000-0000-000000000000', chat_id = 0
         where user_id = $1),
       own as (update telegram.broadcasts set student = '00000000-0000-0000-0000-000000000000', subject = '', body = ''
         where student = $1),
@@ -179,7 +182,8 @@ pqxx::result exec_recipient_query(
             : site::load_audience_members(
                   tx, broadcast.filter ? *broadcast.filter
                                        : audience_in_courses(broadcast.target_audience, broadcast.courses));
-    // The audience of all contacts includes students whose course is closed. Staff can write only to each of them alone.
+    // The audience of all contacts includes students whose course is closed. They are skipped, unless the message is
+    // addressed to that one student.
     std::set<std::pair<base::uuid, std::int64_t>> closed;
     if (!broadcast.student)
         for (const auto& row : tx.exec(select_closed_students, broadcast.courses))
@@ -207,7 +211,7 @@ std::vector<T> column_slice(const pqxx::result& rows, const char* name, int firs
     return out;
 }
 
-// Whether the audience asks only for what Stepik knows. Buyers, guests and the like have an account anyway.
+// Whether the audience is defined only by progress on Stepik. Buyers, guests and the like always have an account.
 bool could_include_students_without_account(const broadcast& broadcast)
 {
     constexpr std::string_view kinds[] = {"contacts", "students", "enrolled", "stuck", "away", "finishing",
@@ -262,12 +266,12 @@ std::optional<recipient_profile> find_recipient_profile(db::transaction& tx, con
     const std::vector<std::int64_t>& courses, const base::uuid& writer, bool can_see_all_accounts)
 {
     return db::read_first<recipient_profile>(
-        tx.exec(select_recipient, user_id, courses, writer, can_see_all_accounts));
+        tx.exec(select_recipient_profile, user_id, courses, writer, can_see_all_accounts));
 }
 
 void snapshot_recipients(db::transaction& tx, const broadcast& broadcast, const transports& by)
 {
-    tx.exec(lock_addressees);
+    tx.exec(lock_recipient_selection);
     const auto rows = exec_recipient_query(tx, select_recipients, broadcast, by);
     const int recipients = static_cast<int>(rows.size());
     int declined = 0, limited = 0;
@@ -292,7 +296,7 @@ std::vector<recipient> assign_recipient_transports(db::transaction& tx, broadcas
     if (positions.empty())
         return out;
     for (const auto& row :
-        tx.exec(update_routes, broadcast.id, positions, broadcast.courses.front(), broadcast.written_by,
+        tx.exec(assign_transports, broadcast.id, positions, broadcast.courses.front(), broadcast.written_by,
             broadcast.is_offer, by.bots, by.has_mail, outcome, needs_lesson(broadcast)))
         if (db::get_optional<std::string>(row, "bot"))
             out.push_back(db::read<recipient>(row));
@@ -310,13 +314,13 @@ void withdraw_unwanted_messages(db::transaction& tx, broadcast& broadcast, const
 std::optional<email_headers> load_email_headers(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& email_id)
 {
-    return db::read_first<email_headers>(tx.exec(select_headers, user_id, email_id));
+    return db::read_first<email_headers>(tx.exec(select_email_headers, user_id, email_id));
 }
 
 std::vector<recipient_outcome> list_recipient_outcomes(
     db::transaction& tx, const base::uuid& broadcast_id, int skipped, int limit)
 {
-    return db::read_all<recipient_outcome>(tx.exec(select_outcomes, broadcast_id, skipped, limit));
+    return db::read_all<recipient_outcome>(tx.exec(select_recipient_outcomes, broadcast_id, skipped, limit));
 }
 
 void merge_recipients(db::transaction& tx, const base::uuid& from, const base::uuid& to)

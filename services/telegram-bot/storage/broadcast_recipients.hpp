@@ -11,9 +11,9 @@
 
 namespace coursegate::telegram_bot {
 
-// Messages of one author in 24 hours to people who have neither signed in nor paid. Invitations have a count of their
-// own (unsolicited_notification_limits.hpp), because that count depends on who has an account, and this one is shown to
-// authors.
+// How many messages one author may send in 24 hours to people who have neither signed in nor paid. Invitations are
+// counted separately (unsolicited_notification_limits.hpp): their count reveals who has an account, while this count is
+// shown to authors.
 inline constexpr int daily_cold_message_limit = 50;
 
 // The transports that this daemon can send by.
@@ -27,7 +27,7 @@ struct recipient_counts
 {
     int by_telegram = 0;
     int by_email = 0;
-    // No address, notifications off, no consent to offers, or the sender is blocked: never distinguished.
+    // No address, notifications off, no consent to offers, or the sender is blocked. Authors are not told which.
     int unreachable = 0;
     int limited = 0;         // over daily_cold_message_limit
     int notified_before = 0; // have had a message for the same trigger
@@ -77,15 +77,15 @@ struct recipient_profile
     std::string name;
     std::optional<audience::kind> need{}; // set if the student is stuck or away
 };
-// The course, of `courses`, about which `writer` may write to this person: the person is a contact or has a
-// video there, or has not yet claimed an account that `writer` made. `can_see_all_accounts`: any account will do. nullopt for all
-// other people, as for an id that nobody has.
+// Finds the course, among `courses`, about which `writer` may write to this person: the person is a student or contact
+// or has a video there, or has an unclaimed account that `writer` created. With `can_see_all_accounts`, any account
+// qualifies. Returns nullopt for everybody else, just as for an unknown id.
 std::optional<recipient_profile> find_recipient_profile(db::transaction& tx, const base::uuid& user_id,
     const std::vector<std::int64_t>& courses, const base::uuid& writer, bool can_see_all_accounts);
 
-// Freezes the audience of an accepted broadcast as its recipients, and sets it to "sending". People who get no message
-// come first and have their outcome at once; an automated message does not list them. Takes seconds for 50,000, so it
-// does not run in an update handler. A broadcast that was stopped meanwhile stays "stopping".
+// Stores the current audience of an accepted broadcast as its recipients, and sets it to "sending". Recipients who get
+// no message come first and are settled at once; an automated message leaves them out. This takes seconds for 50,000
+// people, so it must not run in an update handler. A broadcast that was stopped meanwhile stays "stopping".
 void snapshot_recipients(db::transaction& tx, const broadcast& broadcast, const transports& by);
 
 // Chooses the transport for the recipients at `positions`, and returns those that have one. The others are settled as
@@ -94,8 +94,8 @@ void snapshot_recipients(db::transaction& tx, const broadcast& broadcast, const 
 std::vector<recipient> assign_recipient_transports(db::transaction& tx, broadcast& broadcast,
     const std::vector<std::int64_t>& positions, const transports& by, settled_as outcome);
 
-// Takes back the Telegram messages that wait for quiet hours to end, if their recipients have unsubscribed meanwhile, and
-// counts them in `broadcast`. An email is checked when it goes out.
+// Takes back the Telegram messages that wait for quiet hours to end, if their recipients have unsubscribed meanwhile,
+// and counts them in `broadcast`. An email is checked when it goes out.
 void withdraw_unwanted_messages(db::transaction& tx, broadcast& broadcast, const transports& by);
 
 // The headers of a queued email, read when it goes out; nullopt if its recipient no longer wants it.

@@ -18,8 +18,8 @@ BOOST_DESCRIBE_STRUCT(broadcast, (),
 
 namespace {
 
-// The send queue and a list of recipients go from empty to long within minutes: what reads them is planned again each
-// time.
+// The send queue and a list of recipients grow from empty to long within minutes, so the statements that read them are
+// planned on each call.
 
 constexpr db::statement delete_drafts{"telegram.delete_drafts",
     "delete from telegram.broadcasts where written_by = $1 and state = 'draft'"
@@ -31,11 +31,11 @@ constexpr db::statement insert_draft{"telegram.insert_draft", R"(
     values ($1, $2, ($3::bigint[])[1], $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)
     on conflict (broadcast_id) do update set is_offer = $8 where b.state = 'draft' and b.written_by = $10)"};
 
-constexpr db::statement select_one{"telegram.select_one",
+constexpr db::statement select_broadcast{"telegram.select_broadcast",
     "select * from telegram.broadcasts b, telegram.broadcast_summary(b.broadcast_id) where b.broadcast_id = $1",
     db::plan_each_call};
 
-constexpr db::statement select_last{"telegram.select_last", R"(
+constexpr db::statement select_recent_broadcasts{"telegram.select_recent_broadcasts", R"(
     select * from (select * from telegram.broadcasts
       where state <> 'draft' and ($1::bigint[] is null or coalesce(courses, array[course_id]) <@ $1
         and telegram.has_rights($4, required_permissions))
@@ -46,12 +46,12 @@ constexpr db::statement select_last{"telegram.select_last", R"(
 constexpr db::statement select_has_rights{"telegram.select_has_rights",
     "select from telegram.broadcasts where broadcast_id = $1 and telegram.has_rights($2, required_permissions)"};
 
-constexpr db::statement start{"telegram.start", R"(
+constexpr db::statement update_broadcast_started{"telegram.update_broadcast_started", R"(
     update telegram.broadcasts set state = case when send_at is null then 'accepted' else 'scheduled' end,
       message_id = $2, started_at = case when send_at is null then now() end
     where broadcast_id = $1 and state = 'draft' and written_by = $3 returning 1)"};
 
-constexpr db::statement stop{"telegram.stop", R"(
+constexpr db::statement update_broadcast_stopped{"telegram.update_broadcast_stopped", R"(
     update telegram.broadcasts set state = case state when 'scheduled' then 'stopped' else 'stopping' end
     where broadcast_id = $1 and state in ('scheduled', 'confirmed', 'running', 'accepted', 'sending')
     returning bot, queued_count)"};
@@ -64,7 +64,7 @@ constexpr db::statement upsert_mail_setup{"telegram.upsert_mail_setup",
     "insert into telegram.mail_setup (has_server) values ($1) on conflict (is_singleton) do update set has_server = $1"};
 
 // Skips messages that a sender has claimed: they may already be in flight.
-constexpr db::statement withdraw{"telegram.withdraw", R"(
+constexpr db::statement withdraw_queued_messages{"telegram.withdraw_queued_messages", R"(
     with open as materialized (select coalesce(bot, $2) as bot, chat_id, email_id from telegram.broadcast_recipients
       where broadcast_id = $1 and outcome is null and ordinal <= $3),
     mails as (update telegram.mail_queue set state = 'failed', problem = 'withdrawn', subject = '', body = ''
@@ -74,7 +74,7 @@ constexpr db::statement withdraw{"telegram.withdraw", R"(
       and m.key = any (array(select 'broadcast/' || $1::uuid || '/' || chat_id from open)))",
     db::plan_each_call};
 
-constexpr db::statement select_active{"telegram.select_active", R"(
+constexpr db::statement select_active_broadcasts{"telegram.select_active_broadcasts", R"(
     with due as (update telegram.broadcasts set state = 'accepted', started_at = now()
       where state = 'scheduled' and send_at <= now() returning broadcast_id, started_at)
     select broadcast_id, started_at from telegram.broadcasts
@@ -89,16 +89,16 @@ constexpr db::statement lock_broadcast{
 // expecting a large part of them here.) A message that is missing from its queue ended long ago, but its outcome was
 // never recorded. An email that awaits a retry holds back the next batch only while the server accepts nothing.
 // An email's state is given as a message_state.
-constexpr db::statement select_open{"telegram.select_open", R"(
+constexpr db::statement select_unsettled_recipients{"telegram.select_unsettled_recipients", R"(
     select r.ordinal, coalesce(m.state, q.state, 'unconfirmed') as state, r.email_id is not null as by_mail,
-      coalesce(c.gone and m.state in ('refused', 'dropped'), false) as gone, coalesce(m.due and c.takes, q.due, false) as ready
-    from (select array_agg(ordinal) as places, array_agg(chat_id) as chats, array_agg(coalesce(bot, $3)) as bots,
-        array_agg(email_id) as letters
+      coalesce(c.gone and m.state in ('refused', 'dropped'), false) as gone, coalesce(m.due and c.is_unpaused, q.due, false) as ready
+    from (select array_agg(ordinal) as ordinals, array_agg(chat_id) as chats, array_agg(coalesce(bot, $3)) as bots,
+        array_agg(email_id) as email_ids
       from telegram.broadcast_recipients where broadcast_id = $1 and outcome is null and ordinal > $4 and ordinal <= $2) o
-    cross join lateral unnest(o.places, o.chats, o.bots, o.letters) as r (ordinal, chat_id, bot, email_id)
+    cross join lateral unnest(o.ordinals, o.chats, o.bots, o.email_ids) as r (ordinal, chat_id, bot, email_id)
     left join lateral (select state, not_before <= now() as due from telegram.messages
       where bot = r.bot and key = 'broadcast/' || $1::uuid || '/' || r.chat_id limit 1) m on true
-    left join lateral (select unreachable_at is not null as gone, blocked_until <= now() as takes
+    left join lateral (select unreachable_at is not null as gone, blocked_until <= now() as is_unpaused
       from telegram.chats where bot = r.bot and chat_id = r.chat_id limit 1) c on true
     left join lateral (select
         case when problem = 'withdrawn' then 'dropped' when state = 'failed' then 'refused' else state end as state,
@@ -114,12 +114,12 @@ constexpr db::statement update_recipient_outcomes{"telegram.update_recipient_out
     where r.broadcast_id = $1 and r.ordinal = any ($2::bigint[]::int[]) and r.ordinal = o.ordinal::int)",
     db::plan_each_call};
 
-constexpr db::statement update_progress{"telegram.update_progress", R"(
+constexpr db::statement update_broadcast_progress{"telegram.update_broadcast_progress", R"(
     update telegram.broadcasts set state = $2, queued_count = $3, settled_count = $4, sent_count = $5, bot_blocked_count = $6,
       opted_out_count = $7, failed_count = $8, withdrawn_count = $9, recipient_count = $10, sent_by_email_count = $11, over_daily_limit_count = $12,
       finished_at = case when $2 in ('done', 'stopped') then now() end where broadcast_id = $1)"};
 
-constexpr db::statement update_reported{"telegram.update_reported",
+constexpr db::statement claim_progress_report{"telegram.claim_progress_report",
     "update telegram.broadcasts set report_count = report_count + 1, notified_at = now()"
     " where broadcast_id = $1 and ($2 or notified_at < now() - interval '3 seconds') returning report_count"};
 
@@ -140,11 +140,12 @@ broadcast broadcast_from_row(const pqxx::row& row)
         out.filter = site::audience_from_json(nlohmann::json::parse(*filter));
     out.text = db::get<std::string>(row, "body");
     out.state = db::get<broadcast_state>(row, "stage");
-    out.all_settled = db::get<int>(row, "settled_count");
+    out.settled_prefix_count = db::get<int>(row, "settled_count");
     return out;
 }
 
-// Automated messages need none: they belong to the course, and outlast whoever enabled them.
+// Each right is "<course>:<permission>". Automated messages need no rights, because they belong to the course and
+// outlast whoever enabled them.
 std::vector<std::string> rights_required_by(const broadcast& broadcast)
 {
     if (broadcast.is_automatic)
@@ -158,7 +159,7 @@ std::vector<std::string> rights_required_by(const broadcast& broadcast)
     return out;
 }
 
-// Each course's authors find the action in their log.
+// Writes one audit row for each course, so that every course's authors find the action in their log.
 void audit_broadcast(db::transaction& tx, const site::actor& by, const broadcast& broadcast,
     std::string_view action, const nlohmann::json& after)
 {
@@ -199,7 +200,7 @@ void save_broadcast_draft(db::transaction& tx, const broadcast& broadcast)
 
 std::optional<broadcast> find_broadcast(db::transaction& tx, const base::uuid& id)
 {
-    const auto rows = tx.exec(select_one, id);
+    const auto rows = tx.exec(select_broadcast, id);
     return rows.empty() ? std::nullopt : std::optional(broadcast_from_row(rows[0]));
 }
 
@@ -208,7 +209,7 @@ std::vector<broadcast> list_recent_broadcasts(db::transaction& tx,
     int skipped)
 {
     std::vector<broadcast> out;
-    for (const auto& r : tx.exec(select_last, courses, limit, skipped, viewer_id))
+    for (const auto& r : tx.exec(select_recent_broadcasts, courses, limit, skipped, viewer_id))
         out.push_back(broadcast_from_row(r));
     return out;
 }
@@ -220,7 +221,7 @@ bool has_rights_for_broadcast(db::transaction& tx, const base::uuid& person, con
 
 bool start_broadcast(db::transaction& tx, const site::actor& by, const broadcast& broadcast)
 {
-    if (tx.exec(start, broadcast.id, broadcast.message_id, broadcast.written_by).empty())
+    if (tx.exec(update_broadcast_started, broadcast.id, broadcast.message_id, broadcast.written_by).empty())
         return false;
     // A message to one person stays out of the log, which could not erase it with that person.
     if (!broadcast.is_automatic)
@@ -235,24 +236,24 @@ bool start_broadcast(db::transaction& tx, const site::actor& by, const broadcast
 
 void stop_broadcast(db::transaction& tx, const site::actor& by, const broadcast& broadcast)
 {
-    const auto stopped = tx.exec(stop, broadcast.id);
+    const auto stopped = tx.exec(update_broadcast_stopped, broadcast.id);
     if (stopped.empty())
         return;
     audit_broadcast(
         tx, by, broadcast, "broadcast.stop", {{"state", base::name_of(broadcast_state::stopping)}});
-    tx.exec(withdraw, broadcast.id, db::get<std::string>(stopped[0], "bot"),
+    tx.exec(withdraw_queued_messages, broadcast.id, db::get<std::string>(stopped[0], "bot"),
         db::get<int>(stopped[0], "queued_count"));
     tx.wake_after_commit(broadcasts_topic);
 }
 
 void cancel_queued_messages(db::transaction& tx, const broadcast& broadcast)
 {
-    tx.exec(withdraw, broadcast.id, broadcast.bot, broadcast.queued_count);
+    tx.exec(withdraw_queued_messages, broadcast.id, broadcast.bot, broadcast.queued_count);
 }
 
 std::vector<base::uuid> list_active_broadcasts(db::transaction& tx)
 {
-    return db::column<base::uuid>(tx.exec(select_active), "broadcast_id");
+    return db::column<base::uuid>(tx.exec(select_active_broadcasts), "broadcast_id");
 }
 
 bool stop_if_rights_are_lost(db::transaction& tx, const base::uuid& id)
@@ -282,16 +283,16 @@ queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& broadcas
         outcomes.emplace_back(base::name_of(outcome));
         ++counter;
     };
-    int first_open = broadcast.queued_count + 1;
-    for (const auto& row :
-        tx.exec(select_open, broadcast.id, broadcast.queued_count, broadcast.bot, broadcast.all_settled))
+    int first_unsettled = broadcast.queued_count + 1;
+    for (const auto& row : tx.exec(select_unsettled_recipients, broadcast.id, broadcast.queued_count,
+             broadcast.bot, broadcast.settled_prefix_count))
     {
         const auto state = db::get<message_state>(row, "state");
         switch (state) {
         case message_state::waiting:
         case message_state::sending:
             ++out.waiting;
-            first_open = std::min(first_open, db::get<int>(row, "ordinal"));
+            first_unsettled = std::min(first_unsettled, db::get<int>(row, "ordinal"));
             out.ready += db::get<bool>(row, "ready") ? 1 : 0;
             break;
         case message_state::sent:
@@ -303,7 +304,7 @@ queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& broadcas
         case message_state::dropped:
             if (db::get<bool>(row, "gone") && broadcast.state == broadcast_state::sending) {
                 out.blocked.push_back(db::get<int>(row, "ordinal"));
-                first_open = std::min(first_open, db::get<int>(row, "ordinal"));
+                first_unsettled = std::min(first_unsettled, db::get<int>(row, "ordinal"));
             }
             else if (db::get<bool>(row, "gone"))
                 settled(row, settled_as::gone, broadcast.bot_blocked_count);
@@ -314,7 +315,7 @@ queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& broadcas
             break;
         }
     }
-    broadcast.all_settled = first_open - 1;
+    broadcast.settled_prefix_count = first_unsettled - 1;
     if (!positions.empty())
         tx.exec(update_recipient_outcomes, broadcast.id, positions, outcomes);
     return out;
@@ -327,15 +328,15 @@ std::string broadcast_message_key(const base::uuid& id, std::int64_t chat_id)
 
 void save_broadcast(db::transaction& tx, const broadcast& broadcast)
 {
-    tx.exec(update_progress, broadcast.id, broadcast.state, broadcast.queued_count, broadcast.all_settled,
-        broadcast.sent_count, broadcast.bot_blocked_count, broadcast.opted_out_count, broadcast.failed_count,
-        broadcast.withdrawn_count, broadcast.recipient_count, broadcast.sent_by_email_count,
-        broadcast.over_daily_limit_count);
+    tx.exec(update_broadcast_progress, broadcast.id, broadcast.state, broadcast.queued_count,
+        broadcast.settled_prefix_count, broadcast.sent_count, broadcast.bot_blocked_count,
+        broadcast.opted_out_count, broadcast.failed_count, broadcast.withdrawn_count,
+        broadcast.recipient_count, broadcast.sent_by_email_count, broadcast.over_daily_limit_count);
 }
 
 std::optional<int> claim_progress_report_number(db::transaction& tx, const base::uuid& id, bool is_immediate)
 {
-    const auto rows = tx.exec(update_reported, id, is_immediate);
+    const auto rows = tx.exec(claim_progress_report, id, is_immediate);
     return rows.empty() ? std::nullopt : std::optional(db::get<int>(rows[0], "report_count"));
 }
 

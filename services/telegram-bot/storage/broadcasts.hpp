@@ -58,7 +58,7 @@ struct broadcast
     bool is_automatic = false;
     base::uuid written_by{};     // nil: the admin token
     std::string author;          // the author's email; empty: there is no such account
-    std::string bot;             // in which it was written; empty: elsewhere
+    std::string bot;             // the bot in which it was written; empty: site or API
     std::int64_t chat_id = 0;    // the author's chat, for progress reports
     std::int64_t message_id = 0; // the message that shows the progress; 0: none
 
@@ -67,8 +67,8 @@ struct broadcast
     broadcast_state state = broadcast_state::draft;
     bool has_lost_permissions = false; // it was stopped because its writer may no longer send it
     int recipient_count = 0;
-    int queued_count = 0; // the first N recipients are in a queue or were skipped
-    int all_settled = 0;  // the first N recipients have a known outcome
+    int queued_count = 0;         // the first N recipients are in a queue or were skipped
+    int settled_prefix_count = 0; // the first N recipients have a known outcome
     int sent_count = 0;
     int sent_by_email_count = 0;    // of `sent_count`
     int bot_blocked_count = 0;      // have blocked the bot, and have no other transport
@@ -92,23 +92,23 @@ inline constexpr const char* broadcasts_topic = "telegram.broadcasts"; // transa
 // `is_offer` changes; if it is a sent broadcast's, nothing does.
 void save_broadcast_draft(db::transaction& tx, const broadcast& broadcast);
 std::optional<broadcast> find_broadcast(db::transaction& tx, const base::uuid& id);
-// Scheduled ones first, then newest first; drafts are left out. `courses`: only broadcasts that concern no other course,
-// and for whose audience `viewer_id` has the rights.
+// Scheduled ones first, then newest first; drafts are left out. `courses`: only broadcasts that concern no other
+// course, and for whose audience `viewer_id` has the rights.
 std::vector<broadcast> list_recent_broadcasts(db::transaction& tx,
     const std::optional<std::vector<std::int64_t>>& courses, const base::uuid& viewer_id, int limit,
     int skipped = 0);
 // Whether the person has the rights that the broadcast's audience needs.
 bool has_rights_for_broadcast(db::transaction& tx, const base::uuid& person, const base::uuid& id);
 
-// Accepts or schedules a draft. Returns false and changes nothing if the broadcast is no longer a draft, because a button can be
-// pressed twice. Starts and stops are written to the audit log, but for the starts of automated messages.
+// Accepts or schedules a draft. Returns false and changes nothing if it is no longer a draft, because a button can be
+// pressed twice. Starts and stops are written to the audit log, except the starts of automated messages.
 bool start_broadcast(db::transaction& tx, const site::actor& by, const broadcast& broadcast);
 // Messages that no sender has claimed are dropped in the same transaction.
 void stop_broadcast(db::transaction& tx, const site::actor& by, const broadcast& broadcast);
 // Also drops messages that returned to their queue since the stop, after a rate limit or an outage.
 void cancel_queued_messages(db::transaction& tx, const broadcast& broadcast);
 
-// For the broadcaster. Accepts the scheduled broadcasts that are due, in the same statement.
+// Lists the broadcasts in progress. The same statement accepts the scheduled ones that are due.
 std::vector<base::uuid> list_active_broadcasts(db::transaction& tx);
 // Sets the broadcast to "stopping" if its writer has lost a right that it needs. Returns whether it did.
 bool stop_if_rights_are_lost(db::transaction& tx, const base::uuid& id);

@@ -33,7 +33,7 @@ constexpr db::statement update_channel_names{"telegram.update_channel_names", R"
     update channels set title = $2, username = nullif($3, '')
     where chat_id = $1 and (title, username) is distinct from ($2, nullif($3, '')))"};
 
-constexpr db::statement update_channel_checks{"telegram.update_channel_checks", R"(
+constexpr db::statement claim_due_channel_checks{"telegram.claim_due_channel_checks", R"(
     update channels set checked_at = now() where channel_id in (select channel_id from channels
       where admin_since is not null
         and (channel_id = $1 or $1::uuid is null and course_id is not null and checked_at < now() - interval '1 hour')
@@ -71,8 +71,9 @@ constexpr db::statement select_channel_views{"telegram.select_channel_views", R"
 constexpr db::statement lock_channel_row{"telegram.lock_channel_row",
     "select course_id, channel_buyers(c) as buyers from channels c where channel_id = $1 for update"};
 
-// The new id leaves behind the products, posts and members of the former course.
-constexpr db::statement renew_channel_row{"telegram.renew_channel_row", R"(
+// Replaces the channel's row with one that has a new id and no course, so that the products, posts and members of the
+// former course no longer refer to it.
+constexpr db::statement recreate_channel_row{"telegram.recreate_channel_row", R"(
     with gone as (delete from channels where channel_id = $1 returning *)
     insert into channels (bot, chat_id, kind, title, username, added_by, admin_since, can_post, can_invite, can_restrict)
     select bot, chat_id, kind, title, username, added_by, admin_since, can_post or 'post' = any (held),
@@ -100,7 +101,7 @@ constexpr db::statement select_channel_products{"telegram.select_channel_product
 constexpr db::statement select_admitted_member{"telegram.select_admitted_member",
     "select from channel_members where channel_id = $1 and is_managed and status = 'inside' limit 1"};
 
-constexpr db::statement select_proved_telegram{"telegram.select_proved_telegram",
+constexpr db::statement select_verified_telegram{"telegram.select_verified_telegram",
     "select from accounts.v_students where user_id = $1 and telegram_id is not null"};
 
 std::optional<std::vector<std::string>> permission_names(const membership& member)
@@ -167,7 +168,7 @@ void update_channel_info(db::transaction& tx, std::int64_t chat_id, const chat_i
 std::vector<channel_check> claim_channel_checks(
     db::transaction& tx, const std::optional<base::uuid>& only_channel_id)
 {
-    return db::read_all<channel_check>(tx.exec(update_channel_checks, only_channel_id));
+    return db::read_all<channel_check>(tx.exec(claim_due_channel_checks, only_channel_id));
 }
 
 void finish_channel_check(db::transaction& tx, const channel_check& check, const membership& bot_membership)
@@ -189,7 +190,7 @@ std::vector<channel_view> list_channels(
 channel_view load_visible_channel(
     db::transaction& tx, const site::visitor& viewer, const base::uuid& channel_id)
 {
-    auto channels = read_channel_views(tx, viewer, channel_id, 1, 0);
+    auto channels = read_channel_views(tx, viewer, channel_id, /*limit=*/1, /*skipped=*/0);
     if (channels.empty())
         throw site::not_found("Channel not found.");
     return std::move(channels.front());
@@ -223,7 +224,7 @@ base::uuid connect_channel_to_course(
                     "first."));
         audit_channel(
             tx, by, "channel.disconnect", *former_course_id, id, {{"title", channel.title}}, nullptr);
-        id = db::get<base::uuid>(tx.exec(renew_channel_row, id)[0], "channel_id");
+        id = db::get<base::uuid>(tx.exec(recreate_channel_row, id)[0], "channel_id");
     }
     if (tx.exec(update_channel_course, id, course_id).affected_rows() == 0)
         throw site::validation_error(
@@ -248,7 +249,7 @@ void set_channel_access(db::transaction& tx, const site::actor& by, const site::
     if (extends_access && channel.username)
         throw site::validation_error(is_included_with_course ? "is_included_with_course" : "show_ids",
             texts::msg("Anyone can join a public channel, so access cannot be sold or granted."));
-    // This holds for an unsold channel, too: a member could take it off sale for a moment.
+    // This applies even to a channel that is not on sale, because a team member could take it off sale for a moment.
     if (extends_access)
         site::require_free_access(viewer, course_id,
             is_included_with_course && !channel.is_included_with_course ? "is_included_with_course"
@@ -266,9 +267,10 @@ void disconnect_channel(
     if (channel.buyers > 0 && channel.bot_status == channel_bot_status::administrator)
         throw site::validation_error(
             "channel_id", texts::msg("This channel has paying members and cannot be disconnected."));
-    if (!tx.exec(select_admitted_member, channel.channel_id).empty()) // nobody would ever remove them
+    // Once the channel is disconnected, nobody removes the members whom the bot admitted, so they get free access.
+    if (!tx.exec(select_admitted_member, channel.channel_id).empty())
         site::require_free_access(viewer, course_id, "channel_id");
-    tx.exec(renew_channel_row, channel.channel_id);
+    tx.exec(recreate_channel_row, channel.channel_id);
     audit_channel(
         tx, by, "channel.disconnect", course_id, channel.channel_id, {{"title", channel.title}}, nullptr);
 }
@@ -285,7 +287,7 @@ bool is_channel_on_sale(db::transaction& tx, const base::uuid& channel_id)
 
 bool has_verified_telegram(db::transaction& tx, const base::uuid& user_id)
 {
-    return !tx.exec(select_proved_telegram, user_id).empty();
+    return !tx.exec(select_verified_telegram, user_id).empty();
 }
 
 } // namespace coursegate::telegram_bot

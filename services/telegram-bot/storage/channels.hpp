@@ -88,13 +88,13 @@ struct channel_check
     base::time_point checked_at{};
 };
 
-// Claims `only_channel_id`, or else up to 100 channels of which nothing was heard for an hour. Skips a channel that the bot has
-// left.
+// Claims `only_channel_id`, or else up to 100 channels of which nothing was heard for an hour. Skips a channel that the
+// bot has left.
 std::vector<channel_check> claim_channel_checks(
     db::transaction& tx, const std::optional<base::uuid>& only_channel_id);
 // Stores Telegram's response, unless an update has come since the claim.
 void finish_channel_check(db::transaction& tx, const channel_check& check, const membership& bot_membership);
-// Deletes the chats that have had no course for 30 days, and the Telegram ids of adders whose accounts have ended.
+// Deletes the chats that have had no course for 30 days, and forgets who added the bot if that account is gone.
 void purge_unused_channels(db::transaction& tx);
 
 // ---- What staff see and decide ----
@@ -130,10 +130,10 @@ struct channel_show
     base::time_point starts_at{};
     std::string time_zone;
     bool is_online = false;
-    bool is_ticked = false;
+    bool is_ticked = false; // its attendees get the channel
 };
 
-// The shows that give the channel, and the course's coming shows; by their start.
+// The events whose attendees get the channel, and the course's upcoming events; by their start.
 std::vector<channel_show> shows_for_channel(db::transaction& tx, const channel_view& channel);
 
 // Whether a product that is on sale holds the channel.

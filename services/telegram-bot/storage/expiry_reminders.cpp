@@ -10,21 +10,22 @@ namespace {
 
 constexpr int accounts_per_page = 500;
 
-constexpr db::statement select_expiring{"telegram.select_expiring",
+constexpr db::statement select_any_expiry_soon{"telegram.select_any_expiry_soon",
     R"(
     select exists (select from catalog.v_access_expiries where access_until between now() and now() + interval '7 days')
       or exists (select from accounts.v_student_expiries where access_until between now() and now() + interval '7 days') as any)"};
 
-constexpr db::statement select_page{"telegram.select_page", R"(
+constexpr db::statement select_account_page{"telegram.select_account_page", R"(
     select max(user_id::text) as last, count(*)::int as n from (select user_id from accounts.v_students
       where $1::uuid is null or user_id > $1 order by user_id limit $2) page)"};
 
-// Telegram first, then email if Telegram failed; each channel has its own notification id. `ends` has the courses'
-// ends and the students' own. An end is announced only if it closes an unlocked video: an entitlement keeps its
-// lessons open beyond an own end that `is_early`, but not beyond the later of the two dates.
+// A reminder goes by Telegram first, and by email if that failed; each channel has its own notification id. `ends`
+// holds the courses' expiry dates and the students' own ones; `is_early` marks an own date that comes before the
+// course's. A date is announced only if it locks an unlocked video. An entitlement keeps its lessons unlocked beyond an
+// early own date, so those lessons are announced for the course's date instead.
 constexpr db::statement select_unnotified_expiries{"telegram.select_unnotified_expiries", R"(
     select s.user_id, c.course_id, coalesce(nullif(c.title, ''), c.course_id::text) as title, ends.access_until,
-      first.state = 'failed' as tried, case when first.state = 'failed' then ids.by_mail else ids.by_bot end as notification_id
+      first.state = 'failed' as has_telegram_failed, case when first.state = 'failed' then ids.by_mail else ids.by_bot end as notification_id
     from (select e.course_id, e.access_until, s.user_id, false as is_early from catalog.v_access_expiries e, accounts.v_students s
       where not exists (select from accounts.v_student_expiries o
         where o.user_id = s.user_id and o.course_id = e.course_id and o.access_until >= e.access_until)
@@ -59,16 +60,16 @@ constexpr db::statement insert_unreachable{"telegram.insert_unreachable", R"(
 expiry_reminder_page find_due_expiry_reminders(db::transaction& tx, const std::optional<base::uuid>& after)
 {
     expiry_reminder_page out;
-    if (!db::get<bool>(tx.exec(select_expiring)[0], "any"))
+    if (!db::get<bool>(tx.exec(select_any_expiry_soon)[0], "any"))
         return out;
-    const auto page = tx.exec(select_page, after, accounts_per_page);
+    const auto page = tx.exec(select_account_page, after, accounts_per_page);
     if (db::get<int>(page[0], "n") == 0)
         return out;
     const auto last = *base::parse_uuid(db::get<std::string>(page[0], "last"));
     for (const auto& row : tx.exec(select_unnotified_expiries, after, last)) {
-        auto& c = out.reminders.emplace_back(db::read<expiry_reminder>(row));
-        c.closes_at = db::get<base::time_point>(row, "access_until");
-        c.has_telegram_failed = db::get_optional<bool>(row, "tried").value_or(false);
+        auto& reminder = out.reminders.emplace_back(db::read<expiry_reminder>(row));
+        reminder.closes_at = db::get<base::time_point>(row, "access_until");
+        reminder.has_telegram_failed = db::get_optional<bool>(row, "has_telegram_failed").value_or(false);
     }
     if (db::get<int>(page[0], "n") == accounts_per_page)
         out.last = last;

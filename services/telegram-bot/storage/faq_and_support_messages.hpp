@@ -29,11 +29,11 @@ struct question_message
     bool is_answer = false;
     std::string writer; // may be empty
     std::string text;
-    std::string first_text; // with which the question began
-    std::string bot;        // in whose chat the asker wrote last; empty: elsewhere
+    std::string first_text; // the question's first message
+    std::string bot;        // the bot to which the asker last wrote; empty: the site
 };
-// The message that a notification's fact, "question/<message id>", names. nullopt for another fact, and for a message
-// that is erased.
+// The message that a notification's deduplication key, "question/<message id>", names. nullopt for any other key, and
+// for a message that was erased.
 std::optional<question_message> find_question_message(
     db::transaction& tx, const std::string& deduplication_key);
 

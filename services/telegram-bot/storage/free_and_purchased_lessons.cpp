@@ -8,7 +8,8 @@ namespace {
 constexpr db::statement select_free_lessons{
     "telegram.select_free_lessons", "select course_id, lesson_id from access.v_free_lessons"};
 
-// $5: when the pass was read; null: no pass counts.
+// A null lesson_id covers the whole course. If the purchase follows the unlock rules, the pass ($5, null if there is
+// none) must have come before it.
 constexpr db::statement select_with_purchase{"telegram.select_with_purchase", R"(
     select from access.v_entitlements where cause = 'bought' and user_id = $1 and course_id = $2
       and coalesce(lesson_id = $3, true) and $4::timestamptz between since and since + interval '10 minutes'

@@ -16,8 +16,8 @@ struct free_lesson
 };
 std::vector<free_lesson> read_free_lessons(db::transaction& tx);
 
-// Whether a purchase of the last moments has unlocked the lesson, so that billing's notification of it says enough. A
-// lesson that is passed after the purchase, or that gets its video later, gets its own notification.
+// Whether a purchase of the last ten minutes has unlocked the lesson, so that billing's message about the purchase is
+// enough. A lesson that is passed after the purchase, or that gets its video later, gets its own notification.
 bool is_unlocked_by_purchase(db::transaction& tx, const events::grant_issued& event);
 
 } // namespace coursegate::telegram_bot

@@ -29,13 +29,13 @@ struct incident
 };
 
 // Compares the problems of this moment, one for each course and kind, with the open incidents.
-void sync_incidents(db::transaction& tx, const std::vector<faults::fault>& now);
+void sync_incidents(db::transaction& tx, const std::vector<faults::fault>& problems);
 
 // These functions return each incident once, and mark it as notified in the caller's transaction.
-std::vector<incident> claim_new_incidents(db::transaction& tx);     // new incidents
+std::vector<incident> claim_new_incidents(db::transaction& tx);
 std::vector<incident> claim_changed_incidents(db::transaction& tx); // each at most once a minute
 std::vector<incident> claim_resolved_incidents(db::transaction& tx);
-// Those that were claimed as new and are still broken, the oldest first.
+// The incidents that have been announced and are still open, the oldest first.
 std::vector<incident> list_reported_incidents(db::transaction& tx, const std::string& kind);
 
 struct staff_chat

@@ -8,7 +8,8 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-// Orders that start when the current access ends extend it.
+// `paid` is the unbroken run of purchased periods that contains the end of the current access, so a renewal that is
+// already paid extends `until`. Staff are not shown public channels.
 constexpr db::statement select_own_channels{"telegram.select_own_channels", R"(
     select c.channel_id, c.title, c.course_id, coalesce(h.title, '') as course_title,
       case when paid is null then r.until else upper(paid) end as until,
@@ -53,8 +54,8 @@ constexpr db::statement select_listed_members{"telegram.select_listed_members", 
 constexpr db::statement select_member_without_account{"telegram.select_member_without_account",
     "select from channel_members where channel_id = $1 and status = 'inside' and user_id is null limit 1"};
 
-// The author's approval confirms a loss of access.
-constexpr db::statement update_managed{"telegram.update_managed", R"(
+// If the member has already lost access, turning removal on also confirms that loss, so the member is removed at once.
+constexpr db::statement update_auto_removal{"telegram.update_auto_removal", R"(
     update channel_members m set is_managed = $3, is_held = false, is_confirmed_loss = $3 and access_loss_cause is not null,
       lost_at = case when access_loss_cause is not null then now() end
     from (select is_managed from channel_members where channel_id = $1 and telegram_id = $2 for no key update) before
@@ -96,11 +97,13 @@ std::vector<listed_member> list_members(
 std::optional<bool> set_auto_removal(
     db::transaction& tx, const base::uuid& channel_id, std::int64_t telegram_id, bool is_managed)
 {
-    return db::get_first<bool>(tx.exec(update_managed, channel_id, telegram_id, is_managed), "is_managed");
+    return db::get_first<bool>(
+        tx.exec(update_auto_removal, channel_id, telegram_id, is_managed), "is_managed");
 }
 
-int resolve_held_removals(db::transaction& tx, const base::uuid& channel_id, bool should_remove)
+int resolve_held_removals(db::transaction& tx, const base::uuid& channel_id, removal_decision decision)
 {
+    const bool should_remove = decision == removal_decision::remove_members;
     return static_cast<int>(tx.exec(update_held_removals, channel_id, should_remove).affected_rows());
 }
 

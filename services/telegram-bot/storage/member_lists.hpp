@@ -30,9 +30,9 @@ struct own_channel
 };
 BOOST_DESCRIBE_STRUCT(own_channel, (), (channel_id, title, course_id, course_title, status, link, until))
 
-// The channels that the person has now, by title; at most 200.
+// The channels to which the person has access now, by title; at most 200.
 std::vector<own_channel> list_own_channels(db::transaction& tx, const base::uuid& user_id);
-// Has the links of the person's channels checked soon, each at most twice a minute.
+// Schedules a check of the invite links of the person's channels, at most twice a minute for each.
 void schedule_invite_link_checks(db::transaction& tx, const base::uuid& user_id);
 
 struct member_counts
@@ -61,7 +61,11 @@ struct listed_member
     std::string username;
     listed_member_status status = listed_member_status::member;
     bool has_access = false;
-    bool is_managed = false; // is removed when access ends
+    // The bot removes this member when their access ends. That holds for people whom the bot has admitted, or for
+    // whom the author has turned it on; anybody else stays.
+    bool is_managed = false;
+    // The member has lost access, but their removal awaits the author's approval, because many members lost access
+    // at once or the course is paused.
     bool is_held = false;
     std::optional<base::time_point> checked_at{};
     std::optional<base::uuid> user_id{}; // not in the API
@@ -73,11 +77,16 @@ BOOST_DESCRIBE_STRUCT(
 std::vector<listed_member> list_members(
     db::transaction& tx, const base::uuid& channel_id, int skipped, int limit);
 
-// Returns the value before. Nullopt: the person is not known as an ordinary member.
+// Sets listed_member::is_managed, and returns its previous value; nullopt if the person is not an ordinary member.
 std::optional<bool> set_auto_removal(
     db::transaction& tx, const base::uuid& channel_id, std::int64_t telegram_id, bool is_managed);
-// Removes the people whose removal is held, or else keeps them permanently. Returns how many they are.
-int resolve_held_removals(db::transaction& tx, const base::uuid& channel_id, bool should_remove);
+enum class removal_decision
+{
+    remove_members,
+    keep_members, // for good: they are no longer managed
+};
+// Applies the author's decision to all removals that await approval (listed_member::is_held). Returns their number.
+int resolve_held_removals(db::transaction& tx, const base::uuid& channel_id, removal_decision decision);
 
 bool has_members_without_account(db::transaction& tx, const base::uuid& channel_id);
 

@@ -14,9 +14,9 @@ namespace {
 // Column: telegram.channel_members.status.
 BOOST_DEFINE_ENUM_CLASS(member_status, unknown, inside, manager, left, banned, ejected)
 
-// A request says that the person was outside. If the row says otherwise, the update may be old, so a check follows.
-// Anybody can add the bot to a busy chat, so the people of a chat without a course cost neither rows nor calls.
-// Here and below: a held channel may have a new owner, so the course's staff learn of no new person in it.
+// A join request implies that the person is outside. If the row says otherwise, the update may be old, so a check
+// follows. Anybody can add the bot to a busy chat, so nothing is stored for a chat without a course. A held channel
+// (unapproved_admin_rights) may have a new owner, so this statement and the next store no new person in it.
 constexpr db::statement upsert_join_request{"telegram.upsert_join_request", R"(
     insert into channel_members as m (channel_id, telegram_id, name, username, language_code, status, requested_at,
         joined_by_invite_link, due_at)
@@ -91,13 +91,13 @@ void record_join_request(db::transaction& tx, const std::string& bot, const upda
     tx.wake_after_commit(members_topic);
 }
 
-void record_membership(db::transaction& tx, const std::string& bot, const update& update, bool is_own)
+void record_membership(db::transaction& tx, const std::string& bot, const update& update, bool is_by_bot)
 {
     const auto& user = update.member.user;
     const auto status = update.member.is_admin    ? member_status::manager
                         : update.member.is_inside ? member_status::inside
                                                   : member_status::left;
-    if (!is_own)
+    if (!is_by_bot)
         tx.exec(upsert_membership, bot, update.chat_id, user.id, user.first_name + " " + user.last_name,
             user.username, user.language_code, status);
     else if (update.member.is_inside)

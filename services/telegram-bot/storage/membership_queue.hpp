@@ -21,15 +21,15 @@ inline const std::string members_topic = "telegram.members";
 
 // Both change nothing for a chat that is not one of this bot's channels.
 void record_join_request(db::transaction& tx, const std::string& bot, const update& update);
-// `is_own`: the bot itself has made the change.
-void record_membership(db::transaction& tx, const std::string& bot, const update& update, bool is_own);
+// `is_by_bot`: the bot itself has made the change.
+void record_membership(db::transaction& tx, const std::string& bot, const update& update, bool is_by_bot);
 
 // Compares the members of the channels that are due with their rights, for about a second. True: more may be due.
 bool reconcile_channel_members(db::transaction& tx);
 // Applies account deletions and merges, and deletes old rows of people who are outside.
 void purge_members(db::transaction& tx);
 
-// A call is spelled as its method at Telegram.
+// A step that calls Telegram has the name of the Bot API method.
 BOOST_DEFINE_ENUM_CLASS(member_step_kind, getChatMember, approveChatJoinRequest, banChatMember,
     unbanChatMember, getChatMemberCount, createChatInviteLink, editChatInviteLink, notify_waiting,
     notify_removed)
@@ -94,8 +94,9 @@ struct member_details
     std::int64_t course_id = 0;
     std::optional<access_loss> access_loss_cause{}; // nullopt: the person has the channel, or never had it
     std::optional<base::uuid> product_id{};         // sells the channel
-    std::optional<std::string> show_path{}; // of the event that gave the channel with a ticket that is gone
-    std::string language_code;              // Telegram's
+    // The page of the event whose ticket gave access, if that ticket is gone.
+    std::optional<std::string> show_path{};
+    std::string language_code; // Telegram's
 };
 member_details load_member_details(db::transaction& tx, const member_step& step);
 

@@ -32,10 +32,10 @@ constexpr db::statement select_waiting_requests{"telegram.select_waiting_request
 constexpr db::statement update_dropped_request{"telegram.update_dropped_request",
     "update telegram.notification_requests set skip_reason = $3, payload = null where user_id = $1 and deduplication_key = $2"};
 
-constexpr db::statement update_notified{"telegram.update_notified",
+constexpr db::statement update_request_notification{"telegram.update_request_notification",
     "update telegram.notification_requests set notification_id = $3 where user_id = $1 and deduplication_key = $2"};
 
-constexpr db::statement update_erased{"telegram.update_erased",
+constexpr db::statement erase_request_payloads{"telegram.erase_request_payloads",
     "update telegram.notification_requests set payload = null where notification_id = any ($1::uuid[])"};
 
 constexpr db::statement update_undelivered_request{"telegram.update_undelivered_request", R"(
@@ -98,12 +98,13 @@ void drop_notification_request(
 void link_request_to_notification(db::transaction& tx, const events::notification_requested& notification,
     const base::uuid& notification_id)
 {
-    tx.exec(update_notified, notification.user_id, notification.deduplication_key, notification_id);
+    tx.exec(
+        update_request_notification, notification.user_id, notification.deduplication_key, notification_id);
 }
 
 void erase_request_texts(db::transaction& tx, const std::vector<base::uuid>& notifications)
 {
-    tx.exec(update_erased, notifications);
+    tx.exec(erase_request_payloads, notifications);
 }
 
 void requeue_undelivered_requests(

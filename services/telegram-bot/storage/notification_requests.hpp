@@ -1,4 +1,5 @@
-// telegram.notification_requests: notifications that other daemons request, from their event until the notification is sent.
+// telegram.notification_requests: notifications that other daemons request, from their event until the notification is
+// sent.
 //
 // They are sent when the subscriber is due (notifications.hpp); the subscriber's row lock also protects these rows.
 #pragma once
@@ -12,7 +13,7 @@
 
 namespace coursegate::telegram_bot {
 
-// Changes nothing if the fact is already stored.
+// Idempotent: a request with the same recipient and deduplication key changes nothing.
 void save_notification_request(db::transaction& tx, const events::notification_requested& notification);
 
 struct notification_request
@@ -27,7 +28,7 @@ void drop_notification_request(
 void link_request_to_notification(db::transaction& tx, const events::notification_requested& notification,
     const base::uuid& notification_id);
 
-// The request behind a notification that has not ended yet; nullopt if there is none.
+// The request behind a notification that is still being delivered; nullopt if there is none.
 std::optional<events::notification_requested> find_request_of(
     db::transaction& tx, const base::uuid& notification_id);
 // Erases the texts and files of emails that left the queue without an outcome, because SMTP_URL was removed.
@@ -39,7 +40,7 @@ void erase_request_texts(db::transaction& tx, const std::vector<base::uuid>& not
 void requeue_undelivered_requests(db::transaction& tx, const std::vector<base::uuid>& notifications,
     const std::vector<base::uuid>& refused);
 
-// For the account hooks: the notifications to other readers that name or quote the person (about_user_id).
+// For the account hooks: the notifications to other people that name or quote the person (about_user_id).
 void merge_notifications_about(db::transaction& tx, const base::uuid& from, const base::uuid& to);
 void erase_notifications_about(db::transaction& tx, const base::uuid& user_id);
 

@@ -24,6 +24,7 @@ constexpr db::statement upsert_subscriber{"telegram.upsert_subscriber", R"(
     on conflict (user_id) do update set due_at = least(l.due_at, excluded.due_at),
       is_urgent = l.is_urgent or excluded.is_urgent)"};
 
+// A repeated event updates an unlock only while it has been neither announced nor dropped.
 constexpr db::statement upsert_unlock{"telegram.upsert_unlock", R"(
     insert into telegram.unlocked_lessons as o (user_id, course_id, lesson_id, is_backfill, confirmed_at)
     values ($1, $2, $3, $4, $5) on conflict (user_id, course_id, lesson_id) do update
@@ -48,16 +49,16 @@ constexpr db::statement select_next_due{"telegram.select_next_due",
     "select greatest(0, date_part('epoch', due_at - now()) * 1000000)::bigint as microseconds"
     " from telegram.notification_recipients where due_at is not null order by due_at limit 1"};
 
-constexpr db::statement select_waiting{"telegram.select_waiting", R"(
+constexpr db::statement select_waiting_unlocks{"telegram.select_waiting_unlocks", R"(
     select course_id, lesson_id, is_backfill, enqueued_at, has_telegram_failed,
-      is_backfill and exists (select from telegram.unlocked_lessons told where told.user_id = o.user_id
-        and told.course_id = o.course_id and told.is_backfill and told.notification_id is not null) as is_summary_sent,
+      is_backfill and exists (select from telegram.unlocked_lessons announced where announced.user_id = o.user_id
+        and announced.course_id = o.course_id and announced.is_backfill and announced.notification_id is not null) as is_summary_sent,
       exists (select from accounts.v_lesson_views v
         where (v.user_id, v.course_id, v.lesson_id) = (o.user_id, o.course_id, o.lesson_id)) as is_played
     from telegram.unlocked_lessons o where user_id = $1 and notification_id is null and skip_reason is null
     order by course_id, lesson_id)"};
 
-constexpr db::statement update_dropped{"telegram.update_dropped",
+constexpr db::statement update_dropped_unlock{"telegram.update_dropped_unlock",
     "update telegram.unlocked_lessons set skip_reason = $4 where user_id = $1 and course_id = $2 and lesson_id = $3"};
 
 constexpr db::statement update_subscriber{"telegram.update_subscriber", R"(
@@ -77,7 +78,8 @@ constexpr db::statement update_notified_unlocks{"telegram.update_notified_unlock
     from unnest($3::bigint[], $4::bigint[]) as t (course_id, lesson_id)
     where o.user_id = $2 and o.course_id = t.course_id and o.lesson_id = t.lesson_id)"};
 
-constexpr db::statement update_settled{"telegram.update_settled", R"(
+// A notification whose message is missing from the send queue (`m.state is null`) counts as failed.
+constexpr db::statement settle_telegram_notifications{"telegram.settle_telegram_notifications", R"(
     with done as (
       select n.notification_id, m.state, m.done_at, m.unconfirmed_at, m.failure from telegram.notifications n
       left join telegram.messages m on m.bot = n.bot and m.key = 'notice/' || n.notification_id
@@ -89,15 +91,15 @@ constexpr db::statement update_settled{"telegram.update_settled", R"(
       state = case when done.state = 'sent' then 'sent' else 'failed' end,
       notified_at = case when done.state = 'sent' then coalesce(done.done_at, now()) end
     from done where n.notification_id = done.notification_id
-    returning n.notification_id, n.user_id, n.state, coalesce(done.state = 'dropped', false) as chat_is_gone)"};
+    returning n.notification_id, n.user_id, n.state, coalesce(done.state = 'dropped', false) as is_chat_unreachable)"};
 
 constexpr db::statement wake_subscribers{"telegram.wake_subscribers",
     "update telegram.notification_recipients set due_at = now(), notified_at = null, is_urgent = true"
     " where user_id = any($1::uuid[])"};
 
-// $2: the notifications that Telegram rejected although the chat exists. A gone chat is marked as such, and another
-// bot may still reach the person.
-constexpr db::statement update_undelivered{"telegram.update_undelivered",
+// $2: the notifications that Telegram rejected although the chat is reachable; they go by email next. If the chat is
+// unreachable, another bot may still reach the person.
+constexpr db::statement requeue_undelivered_unlocks{"telegram.requeue_undelivered_unlocks",
     "update telegram.unlocked_lessons set notification_id = null,"
     "   has_telegram_failed = has_telegram_failed or notification_id = any($2::uuid[]) where notification_id = any($1::uuid[])"};
 
@@ -110,7 +112,7 @@ constexpr db::statement select_delivered{"telegram.select_delivered", R"(
     group by n.notification_id, o.course_id order by n.notified_at, o.course_id)"};
 
 // The recipient may have blocked the sender while the email waited.
-constexpr db::statement select_address{"telegram.select_address", R"(
+constexpr db::statement select_recipient_email{"telegram.select_recipient_email", R"(
     select email from telegram.notifications n join accounts.v_notification_settings s using (user_id)
     where notification_id = $1 and (s.by_email or n.is_urgent) and email <> ''
       and not exists (select from telegram.notification_requests r
@@ -123,7 +125,7 @@ constexpr db::statement update_email_outcome{"telegram.update_email_outcome", R"
     where notification_id = $1 and state = 'waiting')"};
 
 constexpr db::statement count_waiting_notifications{"telegram.count_waiting_notifications",
-    "select (select count(*) from telegram.unlocked_lessons where notification_id is null and skip_reason is null) as openings,"
+    "select (select count(*) from telegram.unlocked_lessons where notification_id is null and skip_reason is null) as unlocks,"
     " (select count(*) from telegram.notifications where state in ('waiting', 'sending')) as notifications"};
 
 // Publishes notification_sent for these notifications, in the transaction that marks them as delivered.
@@ -178,7 +180,7 @@ const db::due_condition notification_awaits_outcome{std::chrono::seconds(2),
 
 void record_unlock(db::transaction& tx, const new_unlock& unlock)
 {
-    wake_subscriber(tx, unlock.user_id, !unlock.is_backfill && !unlock.is_bulk,
+    wake_subscriber(tx, unlock.user_id, /*is_urgent=*/!unlock.is_backfill && !unlock.is_bulk,
         unlock.is_backfill ? summary_delay : batch_delay);
     tx.exec(upsert_unlock, unlock.user_id, unlock.course_id, unlock.lesson_id, unlock.is_backfill,
         unlock.confirmed_at);
@@ -231,21 +233,20 @@ std::optional<std::chrono::microseconds> time_until_next_subscriber(db::transact
     return std::chrono::microseconds(get<std::int64_t>(rows[0], "microseconds"));
 }
 
-std::vector<lesson_unlock> list_pending_unlocks(db::transaction& tx, const base::uuid& user_id)
+std::vector<lesson_unlock> list_waiting_unlocks(db::transaction& tx, const base::uuid& user_id)
 {
-    return db::read_all<lesson_unlock>(tx.exec(select_waiting, user_id));
+    return db::read_all<lesson_unlock>(tx.exec(select_waiting_unlocks, user_id));
 }
 
 void drop_unlock(
     db::transaction& tx, const base::uuid& user_id, const lesson_unlock& unlock, const std::string& reason)
 {
-    tx.exec(update_dropped, user_id, unlock.course_id, unlock.lesson_id, reason);
+    tx.exec(update_dropped_unlock, user_id, unlock.course_id, unlock.lesson_id, reason);
 }
 
-void schedule_subscriber(db::transaction& tx, const base::uuid& user_id,
-    std::optional<base::time_point> due_at, bool is_urgent, bool notified)
+void schedule_subscriber(db::transaction& tx, const base::uuid& user_id, const subscriber_schedule& schedule)
 {
-    tx.exec(update_subscriber, user_id, due_at, is_urgent, notified);
+    tx.exec(update_subscriber, user_id, schedule.due_at, schedule.is_urgent, schedule.was_notified);
 }
 
 std::vector<std::string> bots_reaching_user(
@@ -275,7 +276,7 @@ bool save_notification(db::transaction& tx, const new_notification& notification
         return false;
     if (!notification.unlocks.empty())
         tx.exec(update_notified_unlocks, notification.id, notification.user_id, courses, lessons);
-    if (notification.bot.empty()) {
+    if (notification.is_email()) {
         mail::queued_email email;
         email.id = notification.id;
         email.kind = "notice";
@@ -292,27 +293,27 @@ bool save_notification(db::transaction& tx, const new_notification& notification
 delivery_results collect_delivery_results(db::transaction& tx)
 {
     delivery_results out;
-    std::vector<base::uuid> delivered, not_taken, refused, listeners;
-    for (const auto& row : tx.exec(update_settled)) {
+    std::vector<base::uuid> delivered, undelivered, refused, user_ids_to_retry;
+    for (const auto& row : tx.exec(settle_telegram_notifications)) {
         ++out.count;
         const auto id = get<base::uuid>(row, "notification_id");
         if (get<notification_state>(row, "state") == notification_state::sent) {
             delivered.push_back(id);
             continue;
         }
-        not_taken.push_back(id);
-        listeners.push_back(get<base::uuid>(row, "user_id"));
-        if (!get<bool>(row, "chat_is_gone"))
+        undelivered.push_back(id);
+        user_ids_to_retry.push_back(get<base::uuid>(row, "user_id"));
+        if (!get<bool>(row, "is_chat_unreachable"))
             refused.push_back(id);
     }
     if (!delivered.empty()) {
         out.delivered = publish_sent_events(tx, delivered);
         erase_request_texts(tx, delivered);
     }
-    if (!not_taken.empty()) {
-        tx.exec(wake_subscribers, listeners);
-        tx.exec(update_undelivered, not_taken, refused);
-        requeue_undelivered_requests(tx, not_taken, refused);
+    if (!undelivered.empty()) {
+        tx.exec(wake_subscribers, user_ids_to_retry);
+        tx.exec(requeue_undelivered_unlocks, undelivered, refused);
+        requeue_undelivered_requests(tx, undelivered, refused);
         tx.wake_after_commit(unlocks_topic);
     }
     return out;
@@ -320,7 +321,7 @@ delivery_results collect_delivery_results(db::transaction& tx)
 
 std::optional<std::string> find_recipient_email(db::transaction& tx, const base::uuid& notification_id)
 {
-    const auto rows = tx.exec(select_address, notification_id);
+    const auto rows = tx.exec(select_recipient_email, notification_id);
     return rows.empty() ? std::nullopt : std::optional(get<std::string>(rows[0], "email"));
 }
 
@@ -337,7 +338,7 @@ std::vector<notification_delays> record_email_outcome(
 notification_backlog count_notification_backlog(db::transaction& tx)
 {
     const auto rows = tx.exec(count_waiting_notifications);
-    return {get<std::int64_t>(rows[0], "openings"), get<std::int64_t>(rows[0], "notifications")};
+    return {get<std::int64_t>(rows[0], "unlocks"), get<std::int64_t>(rows[0], "notifications")};
 }
 
 } // namespace coursegate::telegram_bot

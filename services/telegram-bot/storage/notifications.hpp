@@ -1,4 +1,5 @@
-// Unlocked lessons and the notifications about them: telegram.unlocked_lessons, telegram.notification_recipients and telegram.notifications.
+// Unlocked lessons and the notifications about them: telegram.unlocked_lessons, telegram.notification_recipients and
+// telegram.notifications.
 //
 // Locks are taken in this order: a notification, then the subscriber, then the subscriber's unlocks.
 #pragma once
@@ -34,16 +35,17 @@ struct new_unlock
     std::int64_t lesson_id = 0;
     bool is_backfill = false;
     base::time_point confirmed_at{};
-    bool is_bulk = false; // no new pass or person caused it, so a whole cohort may get it at once
+    bool is_bulk = false; // not caused by a pass or by staff, so a whole cohort may get it
 };
 // Idempotent: a repeat is the same unlock, and only makes its subscriber due again.
 void record_unlock(db::transaction& tx, const new_unlock& unlock);
-// Makes the person's subscriber due, after `pause` at the latest.
+// Makes the person due for notification, after `pause` at the latest.
 void wake_subscriber(
     db::transaction& tx, const base::uuid& user_id, bool is_urgent, std::chrono::milliseconds pause);
 
 // ---- Subscribers ----
 
+// A person who gets notifications: their row of telegram.notification_recipients, and their account's settings.
 struct subscriber
 {
     base::uuid user_id{};
@@ -69,12 +71,16 @@ subscriber load_subscriber(db::transaction& tx, const base::uuid& user_id);
 // The time until the next subscriber is due; nullopt if none waits.
 std::optional<std::chrono::microseconds> time_until_next_subscriber(db::transaction& tx);
 
-std::vector<lesson_unlock> list_pending_unlocks(db::transaction& tx, const base::uuid& user_id);
+std::vector<lesson_unlock> list_waiting_unlocks(db::transaction& tx, const base::uuid& user_id);
 void drop_unlock(
     db::transaction& tx, const base::uuid& user_id, const lesson_unlock& unlock, const std::string& reason);
-// Sets when the subscriber is due next. `notified`: this transaction creates a notification.
-void schedule_subscriber(db::transaction& tx, const base::uuid& user_id,
-    std::optional<base::time_point> due_at, bool is_urgent, bool notified);
+struct subscriber_schedule
+{
+    std::optional<base::time_point> due_at{}; // nullopt: nothing is waiting
+    bool is_urgent = false;                   // urgent subscribers are claimed first
+    bool was_notified = false;                // this transaction announces unlocks, which starts the cooldown
+};
+void schedule_subscriber(db::transaction& tx, const base::uuid& user_id, const subscriber_schedule& schedule);
 
 // Those of `bots` that the student has talked to and not blocked.
 std::vector<std::string> bots_reaching_user(
@@ -94,6 +100,8 @@ struct new_notification
     bool is_urgent = false;                  // sent at any hour, and even to people who want no emails
     std::optional<base::time_point> until{}; // not sent after this time
     bool is_bulk = false;                    // a whole cohort gets it, so other notifications go first
+
+    bool is_email() const { return bot.empty(); }
 };
 std::string notification_message_key(const base::uuid& notification_id);
 // False: the notification already exists, and nothing changes.
@@ -106,16 +114,16 @@ struct notification_delays
     std::vector<base::duration> delays;
 };
 
-// Collects the outcomes of notifications sent by Telegram, at most 500 at once. A sent message marks its notification
-// as delivered; a notification that Telegram rejected is retried by email.
 struct delivery_results
 {
     int count = 0;
     std::vector<notification_delays> delivered;
 };
+// Collects the outcomes of up to 500 notifications that were sent by Telegram. A sent message marks its notification as
+// delivered. A notification that Telegram rejected is retried by email.
 delivery_results collect_delivery_results(db::transaction& tx);
 
-// The email's current address; nullopt if the account is gone or wants no more emails.
+// The recipient's current address; nullopt if the account is gone or wants no more emails.
 std::optional<std::string> find_recipient_email(db::transaction& tx, const base::uuid& notification_id);
 // Stores an email's outcome with its notification, and publishes notification_sent if the email was sent.
 std::vector<notification_delays> record_email_outcome(

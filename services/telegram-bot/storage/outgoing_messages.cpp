@@ -11,18 +11,18 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-// A message to a gone chat is dropped at once, and a message to a moved group goes to the new chat. An edit of a
-// message that is still waiting queues behind it, in its priority.
+// A message to an unreachable chat is dropped at once, and a message to a migrated group goes to the new chat. An edit
+// of a message that is still waiting queues behind it, with that message's priority.
 constexpr db::statement insert_messages{"telegram.insert_messages", R"(
     insert into messages (bot, key, chat_id, priority, body, edited_message_id, edited_message_key, resend_if_unconfirmed,
         not_before, secret_ciphertext, state, done_at)
     select g.bot, g.key, coalesce(c.migrated_to_chat_id, g.chat_id), greatest(g.priority, t.priority), g.body,
-      nullif(g.edited_message_id, 0), nullif(g.edited_message_key, ''), g.twice, greatest(g.not_before, now()), nullif(g.secret_ciphertext, ''::bytea),
+      nullif(g.edited_message_id, 0), nullif(g.edited_message_key, ''), g.resend_if_unconfirmed, greatest(g.not_before, now()), nullif(g.secret_ciphertext, ''::bytea),
       case when c.unreachable_at is null then 'waiting' else 'dropped' end,
       case when c.unreachable_at is not null then now() end
     from unnest($1::text[], $2::text[], $3::bigint[], $4::bigint[], $5::text[], $6::bigint[], $7::text[],
         $8::boolean[], $9::timestamptz[], $10::bytea[]) with ordinality
-      as g (bot, key, chat_id, priority, body, edited_message_id, edited_message_key, twice, not_before, secret_ciphertext, place)
+      as g (bot, key, chat_id, priority, body, edited_message_id, edited_message_key, resend_if_unconfirmed, not_before, secret_ciphertext, place)
     left join lateral (select migrated_to_chat_id, unreachable_at from chats
       where bot = g.bot and chat_id = g.chat_id limit 1) c on true
     left join lateral (select priority from messages where g.edited_message_key <> '' and bot = g.bot
@@ -31,20 +31,21 @@ constexpr db::statement insert_messages{"telegram.insert_messages", R"(
     on conflict (bot, key) do nothing)",
     db::plan_each_call};
 
-constexpr db::statement drop_earlier_changes{"telegram.drop_earlier_changes", R"(
+// Drops the waiting edits that the new edits ($1, $2) replace. A dropped edit keeps its target's id, because later
+// edits may refer to it by key.
+constexpr db::statement drop_superseded_edits{"telegram.drop_superseded_edits", R"(
     update messages m set state = 'dropped', done_at = now(),
       message_id = coalesce(m.message_id, m.edited_message_id)
-    -- by which later changes may find it
     from unnest($1::text[], $2::text[]) as g (bot, key)
     join messages n on n.bot = g.bot and n.key = g.key and n.state in ('waiting', 'sending')
     where m.bot = n.bot and m.chat_id = n.chat_id and m.done_at is null and m.state = 'waiting'
       and m.id < n.id and (m.edited_message_id = n.edited_message_id or m.edited_message_key = n.edited_message_key))",
     db::plan_each_call};
 
-constexpr db::statement update_quiet{"telegram.update_quiet",
+constexpr db::statement update_quiet_period{"telegram.update_quiet_period",
     "update messages set quiet_from = $3, quiet_until = $4 where bot = $1 and key = $2", db::plan_each_call};
 
-constexpr db::statement update_until{"telegram.update_until",
+constexpr db::statement update_message_expiry{"telegram.update_message_expiry",
     "update messages set until = $3 where bot = $1 and key = $2", db::plan_each_call};
 
 // The placeholder for the URL in the body. No user text can match it as a JSON value, including the quotes.
@@ -89,7 +90,7 @@ bool has_contact_button(const message& message)
     });
 }
 
-// The parameters that a new message and a changed one have in common.
+// The parameters that a new message and an edit have in common.
 std::string to_json(const message& message)
 {
     nlohmann::json out{{"text", truncate_html(message.html, max_message_length)}, {"parse_mode", "HTML"},
@@ -149,11 +150,11 @@ std::optional<std::string> decrypt_message_secret(const base::keyring* keys, con
         return body;
     const auto address =
         keys == nullptr ? std::nullopt : decrypt_secret(*keys, bot + "/" + key, secret_ciphertext);
-    const auto mark = nlohmann::json(placeholder_url).dump();
-    const auto position = body.find(mark);
+    const auto quoted_placeholder = nlohmann::json(placeholder_url).dump();
+    const auto position = body.find(quoted_placeholder);
     if (!address || position == body.npos)
         return std::nullopt;
-    body.replace(position, mark.size(), nlohmann::json(*address).dump());
+    body.replace(position, quoted_placeholder.size(), nlohmann::json(*address).dump());
     return body;
 }
 
@@ -172,8 +173,8 @@ std::optional<qr_image> parse_qr_image(const std::string& body)
 
 void enqueue_messages(db::transaction& tx, const std::vector<new_message>& messages)
 {
-    std::vector<std::string> bots, keys, bodies, edits_keys, change_bots, change_keys;
-    std::vector<std::int64_t> chats, priorities, edits;
+    std::vector<std::string> bots, keys, bodies, edited_keys, edit_bots, edit_keys;
+    std::vector<std::int64_t> chats, priorities, edited_ids;
     std::vector<bool> resend_flags;
     std::vector<std::optional<base::time_point>> not_before;
     std::vector<std::string> ciphertexts;
@@ -184,24 +185,24 @@ void enqueue_messages(db::transaction& tx, const std::vector<new_message>& messa
         priorities.push_back(static_cast<std::int64_t>(outgoing.priority));
         bodies.push_back(to_json(outgoing.content));
         // An edit can't add the contact button, so such a message is sent as a new one.
-        const bool is_edit = (outgoing.edits != 0 || !outgoing.edited_message_key.empty()) &&
+        const bool is_edit = (outgoing.edited_message_id != 0 || !outgoing.edited_message_key.empty()) &&
                              !has_contact_button(outgoing.content);
-        edits.push_back(is_edit ? outgoing.edits : 0);
-        edits_keys.push_back(is_edit ? outgoing.edited_message_key : "");
+        edited_ids.push_back(is_edit ? outgoing.edited_message_id : 0);
+        edited_keys.push_back(is_edit ? outgoing.edited_message_key : "");
         resend_flags.push_back(outgoing.resend_if_unconfirmed);
         not_before.push_back(outgoing.not_before);
         ciphertexts.push_back(outgoing.secret_ciphertext);
         if (is_edit) {
-            change_bots.push_back(outgoing.bot);
-            change_keys.push_back(outgoing.key);
+            edit_bots.push_back(outgoing.bot);
+            edit_keys.push_back(outgoing.key);
         }
     }
     if (messages.empty())
         return;
-    tx.exec(insert_messages, bots, keys, chats, priorities, bodies, edits, edits_keys, resend_flags,
+    tx.exec(insert_messages, bots, keys, chats, priorities, bodies, edited_ids, edited_keys, resend_flags,
         db::timestamp_array(not_before), db::bytea_array_param(ciphertexts));
-    if (!change_keys.empty())
-        tx.exec(drop_earlier_changes, change_bots, change_keys);
+    if (!edit_keys.empty())
+        tx.exec(drop_superseded_edits, edit_bots, edit_keys);
     for (const auto& bot : std::set<std::string>(bots.begin(), bots.end()))
         tx.wake_after_commit(messages_topic + bot);
 }
@@ -209,12 +210,12 @@ void enqueue_messages(db::transaction& tx, const std::vector<new_message>& messa
 void set_quiet_period(
     db::transaction& tx, const new_message& outgoing, base::time_point from, base::time_point until)
 {
-    tx.exec(update_quiet, outgoing.bot, outgoing.key, from, until);
+    tx.exec(update_quiet_period, outgoing.bot, outgoing.key, from, until);
 }
 
 void set_message_expiry(db::transaction& tx, const new_message& outgoing, base::time_point until)
 {
-    tx.exec(update_until, outgoing.bot, outgoing.key, until);
+    tx.exec(update_message_expiry, outgoing.bot, outgoing.key, until);
 }
 
 } // namespace coursegate::telegram_bot

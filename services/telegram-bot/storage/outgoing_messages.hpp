@@ -31,7 +31,7 @@ struct new_message
     std::string key; // idempotency key, unique per bot
     telegram_bot::message_priority priority = telegram_bot::message_priority::reply;
     telegram_bot::message content;
-    std::int64_t edits = 0; // Telegram's id of our message to edit
+    std::int64_t edited_message_id = 0; // Telegram's id of our message to edit
     // Or the key of that message, which may be unsent; if it never arrives, this one is sent as a new
     // message.
     std::string edited_message_key;

@@ -10,12 +10,12 @@ BOOST_DESCRIBE_STRUCT(sync_status_message, (), (chat_id, message_id, user_id, le
 
 namespace {
 
-constexpr db::statement delete_old{"checks.delete_old",
+constexpr db::statement delete_old_checks{"checks.delete_old_checks",
     "delete from progress_checks where request_id in (select request_id from progress_checks"
     "  where recorded_at < now() - interval '2 days' for update skip locked)"};
 
 // Updates an existing row too, to lock it: a response that arrives at this moment waits for this transaction.
-constexpr db::statement insert_asked{"checks.insert_asked", R"(
+constexpr db::statement upsert_requested_check{"checks.upsert_requested_check", R"(
     insert into progress_checks (request_id, course_id) values ($1, $2)
     on conflict (request_id) do update set course_id = excluded.course_id
     returning outcome, newly_passed_lesson_ids)"};
@@ -52,7 +52,7 @@ constexpr db::statement select_navigated_away{"checks.select_navigated_away", R"
     select exists (select from messages own join messages later on later.bot = own.bot
         and later.chat_id = own.chat_id and later.id > own.id and later.created_at >= own.created_at
         and later.edited_message_id = coalesce(own.message_id, own.edited_message_id)
-      where own.bot = $1 and own.key = $2) as gone_on)"};
+      where own.bot = $1 and own.key = $2) as has_navigated_away)"};
 
 void read_sync_result(const pqxx::row& row, sync_request& out)
 {
@@ -67,7 +67,7 @@ void save_sync_status_message(db::transaction& tx, sync_status_message& status_m
     std::sort(status_message.checks.begin(), status_message.checks.end(),
         [](const sync_request& a, const sync_request& b) { return a.request_id < b.request_id; });
     for (auto& c : status_message.checks) {
-        read_sync_result(tx.exec(insert_asked, c.request_id, c.course_id)[0], c);
+        read_sync_result(tx.exec(upsert_requested_check, c.request_id, c.course_id)[0], c);
         tx.exec(insert_message, status_message.bot, status_message.key, c.request_id, status_message.chat_id,
             status_message.message_id, status_message.user_id, status_message.lesson_id);
     }
@@ -111,12 +111,12 @@ std::vector<sync_request> find_missed_sync_results(db::transaction& tx, const ba
 bool has_navigated_away(db::transaction& tx, const sync_status_message& status_message)
 {
     return db::get<bool>(
-        tx.exec(select_navigated_away, status_message.bot, status_message.key)[0], "gone_on");
+        tx.exec(select_navigated_away, status_message.bot, status_message.key)[0], "has_navigated_away");
 }
 
 void purge_sync_requests(db::transaction& tx)
 {
-    tx.exec(delete_old);
+    tx.exec(delete_old_checks);
 }
 
 } // namespace coursegate::telegram_bot

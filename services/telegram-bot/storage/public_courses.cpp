@@ -14,8 +14,8 @@ constexpr db::statement select_courses{"public.select_courses", R"(
     from catalog.v_course_titles c left join learning.v_course_health h on h.course_id = c.course_id
     where c.course_id in (select course_id from catalog.v_listed_courses) order by c.course_id)"};
 
-// Returns nullopt if `at_once` is set and a course's lessons are not cached.
-std::optional<courses::student_snapshot> read_public_courses(db::transaction& tx, bool at_once)
+// Returns nullopt if `cached_only` is set and a course's lessons are not cached.
+std::optional<courses::student_snapshot> read_public_courses(db::transaction& tx, bool cached_only)
 {
     courses::student_snapshot out;
     out.now = base::now();
@@ -26,7 +26,7 @@ std::optional<courses::student_snapshot> read_public_courses(db::transaction& tx
         course.course.state = db::get<courses::course_state>(row, "state");
         const auto version = db::get<std::string>(row, "syllabus");
         course.syllabus = tx.shared_instance<courses::syllabus_cache>().find(course.course.id, version);
-        if (!course.syllabus && at_once)
+        if (!course.syllabus && cached_only)
             return std::nullopt;
         if (!course.syllabus)
             course.syllabus = courses::read_syllabus(tx, course.course, version);
@@ -39,10 +39,12 @@ std::optional<courses::student_snapshot> read_public_courses(db::transaction& tx
 
 async::task<courses::student_snapshot> load_public_courses(db::pool& db)
 {
-    auto snapshot = co_await db.read_once([](db::transaction& tx) { return read_public_courses(tx, true); });
+    auto snapshot = co_await db.read_once(
+        [](db::transaction& tx) { return read_public_courses(tx, /*cached_only=*/true); });
     if (snapshot)
         co_return std::move(*snapshot);
-    co_return co_await db.snapshot([](db::transaction& tx) { return *read_public_courses(tx, false); });
+    co_return co_await db.snapshot(
+        [](db::transaction& tx) { return *read_public_courses(tx, /*cached_only=*/false); });
 }
 
 } // namespace coursegate::telegram_bot

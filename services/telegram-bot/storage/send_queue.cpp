@@ -8,25 +8,28 @@
 namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(outgoing_message, (),
-    (id, chat_id, priority, body, edits, by_key, resend_if_unconfirmed, attempt_count, may_have_arrived))
+    (id, chat_id, priority, body, edited_message_id, is_edit_by_key, resend_if_unconfirmed, attempt_count,
+        may_have_arrived))
 
 namespace {
 
 using std::chrono::microseconds;
 
-constexpr db::statement add_bot{
-    "telegram.add_bot", "insert into bot_rate_limits (bot) values ($1) on conflict do nothing"};
+constexpr db::statement insert_bot_rate_limit{
+    "telegram.insert_bot_rate_limit", "insert into bot_rate_limits (bot) values ($1) on conflict do nothing"};
 
 // This lock keeps other instances away from the same chats until our claim is visible.
 constexpr db::statement lock_bot{"telegram.lock_bot", R"(
     select (extract(epoch from greatest(throttled_until - clock_timestamp(), interval '0')) * 1000000)::bigint
-      as ahead,
+      as used_ahead,
       (extract(epoch from greatest(blocked_until - clock_timestamp(), interval '0')) * 1000000)::bigint
-      as closed
+      as remaining_pause
     from bot_rate_limits where bot = $1 for update)"};
 
-// Claims each chat's first due message, if the chat is not paused and has no message in flight. An edit of an
-// unsent message waits for that message. (Written like claim_pending_updates, for the same reason.)
+// Claims each chat's first due message, if the chat is not paused and has no message in flight. An edit of an unsent
+// message waits for that message. At most $3 messages are claimed, and beyond the first $4 only replies (priority 0).
+// With $8, only notifications (priority 1) are. As in claim_pending_updates(), the unusual form keeps the planner on
+// the index of waiting rows.
 constexpr db::statement claim_messages{"telegram.claim_messages", R"(
     update messages m set state = 'sending', claimed_by = $2, claimed_until = now() + $7 * interval '1 second'
     where m.state = 'waiting' and m.ctid = any (array(select d.place from (
@@ -45,10 +48,10 @@ constexpr db::statement claim_messages{"telegram.claim_messages", R"(
               and (m.edited_message_key is null or (select true from messages t
                 where t.bot = m.bot and t.key = m.edited_message_key and t.state in ('waiting', 'sending')) is null)
             order by m.priority, m.id limit $3) m) d where d.priority = 0 or d.number <= $4))
-    returning m.id, m.chat_id, m.priority, m.body, m.resend_if_unconfirmed, m.attempt_count, m.edited_message_key is not null as by_key,
+    returning m.id, m.chat_id, m.priority, m.body, m.resend_if_unconfirmed, m.attempt_count, m.edited_message_key is not null as is_edit_by_key,
       m.unconfirmed_at is not null as may_have_arrived, m.key, coalesce(m.secret_ciphertext, ''::bytea) as secret_ciphertext,
       coalesce(m.edited_message_id,
-        (select t.message_id from messages t where t.bot = m.bot and t.key = m.edited_message_key), 0) as edits)",
+        (select t.message_id from messages t where t.bot = m.bot and t.key = m.edited_message_key), 0) as edited_message_id)",
     db::plan_each_call};
 
 constexpr db::statement pace_chats{"telegram.pace_chats", R"(
@@ -64,7 +67,7 @@ constexpr db::statement pace_bot{"telegram.pace_bot",
     "  + $2::bigint * interval '1 microsecond' where bot = $1"};
 
 // When the next message may go out. The first 200 waiting messages are enough to tell.
-constexpr db::statement select_next{"telegram.select_next", R"(
+constexpr db::statement select_next_send_delay{"telegram.select_next_send_delay", R"(
     select (extract(epoch from min(greatest(m.not_before, c.blocked_until, c.throttled_until
               - case when m.chat_id < 0 then $3::bigint else $2::bigint end * interval '1 microsecond')) -
           clock_timestamp())
@@ -79,14 +82,14 @@ constexpr db::statement select_next{"telegram.select_next", R"(
 
 constexpr db::statement update_outcomes{"telegram.update_outcomes", R"(
     update messages m set state = g.state, message_id = coalesce(nullif(g.message_id, 0), m.message_id),
-      failure = nullif(g.failure, ''), attempt_count = m.attempt_count + g.has_failed::int, claimed_by = null,
+      failure = nullif(g.failure, ''), attempt_count = m.attempt_count + g.counts_as_attempt::int, claimed_by = null,
       claimed_until = null, unconfirmed_at = case when g.is_delivery_unknown then now() else m.unconfirmed_at end,
-      edited_message_id = case when g.is_new then 0 else m.edited_message_id end,
+      edited_message_id = case when g.resend_as_new then 0 else m.edited_message_id end,
       chat_id = coalesce(nullif(g.chat_id, 0), m.chat_id),
       done_at = case when g.state = 'waiting' then null else now() end
     from unnest($2::bigint[], $3::text[], $4::bigint[], $5::text[], $6::boolean[], $7::boolean[],
         $8::boolean[], $9::bigint[])
-      as g (id, state, message_id, failure, has_failed, is_delivery_unknown, is_new, chat_id)
+      as g (id, state, message_id, failure, counts_as_attempt, is_delivery_unknown, resend_as_new, chat_id)
     where m.id = g.id and m.claimed_by = $1 and m.state = 'sending')",
     db::plan_each_call};
 
@@ -110,15 +113,15 @@ constexpr db::statement release_claimed{"telegram.release_claimed", R"(
     where bot = $1 and done_at is null and state = 'sending' and claimed_by = $2 and not id = any ($3::bigint[]))",
     db::plan_each_call};
 
-// An edit is idempotent, so it is simply retried and never counts as unsure.
+// An edit is idempotent, so it is simply retried and never counts as unconfirmed.
 constexpr db::statement update_orphaned{"telegram.update_orphaned", R"(
     update messages m set claimed_by = null, claimed_until = null,
-      unconfirmed_at = case when l.is_change then m.unconfirmed_at else now() end,
-      state = case when l.is_change or l.is_repeated then 'waiting' else 'unconfirmed' end,
-      done_at = case when l.is_change or l.is_repeated then null else now() end
-    from (select o.id, o.resend_if_unconfirmed and o.unconfirmed_at is null as is_repeated,
+      unconfirmed_at = case when l.is_edit then m.unconfirmed_at else now() end,
+      state = case when l.is_edit or l.may_resend then 'waiting' else 'unconfirmed' end,
+      done_at = case when l.is_edit or l.may_resend then null else now() end
+    from (select o.id, o.resend_if_unconfirmed and o.unconfirmed_at is null as may_resend,
         coalesce(o.edited_message_id, (select t.message_id from messages t
-          where t.bot = o.bot and t.key = o.edited_message_key), 0) <> 0 as is_change
+          where t.bot = o.bot and t.key = o.edited_message_key), 0) <> 0 as is_edit
       from messages o where o.done_at is null and o.state = 'sending' and o.claimed_until < now()) l
     where m.id = l.id and m.state = 'sending' and m.claimed_until < now())",
     db::plan_each_call};
@@ -128,7 +131,7 @@ constexpr db::statement postpone_for_quiet_hours{"telegram.postpone_for_quiet_ho
     " and quiet_from <= now() and quiet_until > greatest(now(), not_before)",
     db::plan_each_call};
 
-constexpr db::statement drop_late{"telegram.drop_late",
+constexpr db::statement drop_expired_notifications{"telegram.drop_expired_notifications",
     "update messages set state = 'dropped', done_at = now(), failure = 'notification expired'"
     " where done_at is null and priority = 1 and state = 'waiting' and until <= now()",
     db::plan_each_call};
@@ -155,11 +158,11 @@ std::pair<microseconds, microseconds> lock_bot_rate_limit(db::transaction& tx, c
 {
     auto state = tx.exec(lock_bot, bot);
     if (state.empty()) {
-        tx.exec(add_bot, bot);
+        tx.exec(insert_bot_rate_limit, bot);
         state = tx.exec(lock_bot, bot);
     }
-    return {microseconds(db::get<std::int64_t>(state[0], "ahead")),
-        microseconds(db::get<std::int64_t>(state[0], "closed"))};
+    return {microseconds(db::get<std::int64_t>(state[0], "used_ahead")),
+        microseconds(db::get<std::int64_t>(state[0], "remaining_pause"))};
 }
 
 } // namespace
@@ -214,20 +217,21 @@ claimed_batch claim_due_messages(db::transaction& tx, const std::string& bot, co
             }
         }
     };
-    claim(reply_capacity, other_capacity, false);
-    // Anybody can cause replies. When they take all capacity, one notification follows for every two of them.
+    claim(reply_capacity, other_capacity, /*only_notifications=*/false);
+    // Anybody can make the bot reply, so replies must not starve notifications. When replies take all the capacity, one
+    // notification follows for every two of them.
     const auto replies =
         static_cast<std::size_t>(std::ranges::count(out.messages, 0, &outgoing_message::priority));
     if (const auto share = std::min((replies + 1) / 2, limit - replies);
         replies >= other_capacity && share > 0)
-        claim(share, share, true);
+        claim(share, share, /*only_notifications=*/true);
     std::ranges::sort(out.messages, {},
         [](const outgoing_message& outgoing) { return std::pair(outgoing.priority, outgoing.id); });
 
     if (!out.messages.empty() && bot_rate.interval.count() > 0) {
         auto slot = used_ahead;
         for (auto& m : out.messages) {
-            m.after = m.priority == 0 ? microseconds(0) : slot;
+            m.send_delay = m.priority == 0 ? microseconds(0) : slot;
             slot += bot_rate.interval;
         }
         consume_bot_capacity(tx, bot, limits, out.messages.size());
@@ -244,8 +248,8 @@ claimed_batch claim_due_messages(db::transaction& tx, const std::string& bot, co
     if (out.messages.size() >= other_capacity) // there may be more than the capacity allowed
         out.next_check = std::max<microseconds>(reserved_ahead - claim_lookahead / 2, microseconds(0));
     else {
-        const auto next =
-            tx.exec(select_next, bot, chat_rate.burst_window().count(), group_rate.burst_window().count());
+        const auto next = tx.exec(
+            select_next_send_delay, bot, chat_rate.burst_window().count(), group_rate.burst_window().count());
         const auto pause = db::get_optional<std::int64_t>(next[0], "pause");
         out.next_check = pause ? std::clamp<microseconds>(
                                      microseconds(*pause), std::chrono::milliseconds(10), slow_poll_interval)
@@ -259,21 +263,21 @@ void record_send_outcomes(
 {
     std::vector<std::int64_t> ids, message_ids, chats, resent_edit_ids;
     std::vector<std::string> states, failures;
-    std::vector<bool> have_failed, unknown_delivery_flags, are_new;
+    std::vector<bool> attempt_flags, unknown_delivery_flags, resend_as_new_flags;
     for (const auto& outcome : outcomes) {
         ids.push_back(outcome.id);
         states.emplace_back(base::name_of(outcome.state));
         message_ids.push_back(outcome.message_id);
         failures.push_back(outcome.failure);
-        have_failed.push_back(outcome.has_failed);
+        attempt_flags.push_back(outcome.counts_as_attempt);
         unknown_delivery_flags.push_back(outcome.is_delivery_unknown);
-        are_new.push_back(outcome.is_new);
+        resend_as_new_flags.push_back(outcome.resend_as_new);
         chats.push_back(outcome.chat_id);
-        if (outcome.by_key && outcome.message_id != 0)
+        if (outcome.is_edit_by_key && outcome.message_id != 0)
             resent_edit_ids.push_back(outcome.id);
     }
-    tx.exec(update_outcomes, claim_owner, ids, states, message_ids, failures, have_failed,
-        unknown_delivery_flags, are_new, chats);
+    tx.exec(update_outcomes, claim_owner, ids, states, message_ids, failures, attempt_flags,
+        unknown_delivery_flags, resend_as_new_flags, chats);
     if (!resent_edit_ids.empty())
         tx.exec(update_edit_target, resent_edit_ids);
 }
@@ -303,7 +307,7 @@ int recover_orphaned_messages(db::transaction& tx)
 void apply_quiet_hours_and_expiry(db::transaction& tx)
 {
     tx.exec(postpone_for_quiet_hours);
-    tx.exec(drop_late);
+    tx.exec(drop_expired_notifications);
 }
 
 std::vector<queue_size> queue_sizes_by_priority(db::transaction& tx)

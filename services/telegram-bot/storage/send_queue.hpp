@@ -21,16 +21,18 @@ struct outgoing_message
 {
     std::int64_t id = 0;
     std::int64_t chat_id = 0;
-    int priority = 0;
-    std::string body;       // JSON, without chat and message
-    std::int64_t edits = 0; // Telegram's id of the message to edit; 0: a new message
-    bool by_key = false;    // the message to edit was named by our key
+    int priority = 0;                   // a message_priority
+    std::string body;                   // JSON parameters, without chat_id and message_id
+    std::int64_t edited_message_id = 0; // Telegram's id of the message to edit; 0: a new message
+    bool is_edit_by_key = false;        // the message to edit was named by our key
     bool resend_if_unconfirmed = false;
     int attempt_count = 0;
-    bool may_have_arrived = false;      // an earlier try may have arrived
-    std::chrono::microseconds after{0}; // delay until its slot in the bot's rate limit
-    std::string key{};                  // our key; set only with a secret_ciphertext
-    std::string secret_ciphertext{};    // see decrypt_message_secret
+    bool may_have_arrived = false;           // an earlier try may have arrived
+    std::chrono::microseconds send_delay{0}; // delay until its slot in the bot's rate limit
+    std::string key{};                       // our key; set only with a secret_ciphertext
+    std::string secret_ciphertext{};         // see decrypt_message_secret
+
+    bool is_edit() const { return edited_message_id != 0; }
 };
 
 struct claimed_batch
@@ -49,7 +51,7 @@ claimed_batch claim_due_messages(db::transaction& tx, const std::string& bot, co
     std::size_t limit, const rate_limits& limits);
 
 // For other queues that share the bot's rate limit. Locks the bot's allowance and returns how many calls it has
-// capacity for now, up to `limit`. Replies to people keep their head start.
+// capacity for now, up to `limit`. The capacity reserved for replies (reply_lookahead) is left out.
 std::size_t lock_bot_capacity(
     db::transaction& tx, const std::string& bot, const rate_limits& limits, std::size_t limit);
 void consume_bot_capacity(
@@ -64,10 +66,10 @@ struct send_outcome
     message_state state = message_state::waiting; // waiting: it is tried again
     std::int64_t message_id = 0;
     std::string failure;              // Telegram's error text
-    bool has_failed = false;          // the try counts against the limit of tries
-    bool is_delivery_unknown = false; // delivery is unknown
-    bool is_new = false;              // the message to edit is gone: send a new message
-    bool by_key = false;              // copied from `outgoing_message`
+    bool counts_as_attempt = false;   // counts against sender_settings::max_attempts
+    bool is_delivery_unknown = false; // the message may or may not have arrived
+    bool resend_as_new = false;       // the message to edit is gone: send a new message
+    bool is_edit_by_key = false;      // copied from `outgoing_message`
     std::int64_t chat_id = 0;         // the new chat id; 0: unchanged
 };
 void record_send_outcomes(

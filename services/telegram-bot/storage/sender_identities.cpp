@@ -7,13 +7,14 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-// `is_new`: Telegram's data on the person has changed. `is_away`: the chat is unknown or marked as gone.
+// `has_changed`: Telegram's data on the person has changed. `is_chat_inactive`: the chat is unknown or marked as
+// unreachable.
 constexpr db::statement select_people{"telegram.select_people", R"(
     select (p.first_name, p.last_name, p.username, p.language_code)
-      is distinct from (i.first_name, i.last_name, i.username, i.language_code) as is_new,
-      coalesce(p.language, '') as language, c.chat_id is null or c.unreachable_at is not null as is_away,
+      is distinct from (i.first_name, i.last_name, i.username, i.language_code) as has_changed,
+      coalesce(p.language, '') as language, c.chat_id is null or c.unreachable_at is not null as is_chat_inactive,
       s.user_id, s.locale, s.time_zone, r.*,
-      d.telegram_id as asked, d.step, d.data
+      d.telegram_id as prompted_telegram_id, d.step, d.data
     from unnest($1::text[], $2::bigint[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::text[])
     with ordinality as i (bot, chat_id, telegram_id, first_name, last_name, username, language_code, place)
     left join telegram_users p on p.telegram_id = i.telegram_id
@@ -92,7 +93,7 @@ constexpr db::statement delete_unmatched_user_gifts{"telegram.delete_unmatched_u
 constexpr db::statement update_gift_receiver{
     "telegram.update_gift_receiver", "update gift_calls set user_id = $2 where user_id = $1"};
 
-// The call itself stays: it accounts for Stars. A gift that still waits is rejected for want of a receiver.
+// The call itself stays: it accounts for Stars. A gift that still waits is rejected, because it has no recipient.
 constexpr db::statement update_gift_receivers{"telegram.update_gift_receivers", R"(
     update gift_calls c set user_id = null, message = ''
     where user_id is not null and ($1::uuid is null or user_id = $1)
@@ -126,7 +127,7 @@ std::optional<student> student_from_row(const pqxx::row& row, std::int64_t teleg
     return out;
 }
 
-struct columns
+struct user_columns
 {
     std::vector<std::int64_t> ids;
     std::vector<std::string> first_names, last_names, usernames, languages;
@@ -145,9 +146,9 @@ struct columns
 
 std::vector<identity> identify_users(db::transaction& tx, const std::vector<update_sender>& senders)
 {
-    std::vector<std::string> bots, back_bots;
-    std::vector<std::int64_t> chats, back_chats;
-    columns people, changed;
+    std::vector<std::string> bots, reactivated_bots;
+    std::vector<std::int64_t> chats, reactivated_chats;
+    user_columns people, changed;
     for (const auto& sender : senders) {
         bots.push_back(sender.bot);
         chats.push_back(sender.chat_id);
@@ -162,23 +163,23 @@ std::vector<identity> identify_users(db::transaction& tx, const std::vector<upda
         const auto& sender = senders[i];
         identity sender_identity;
         sender_identity.language = db::get<std::string>(row, "language");
-        if (const auto asked = db::get_optional<std::int64_t>(row, "asked"))
-            sender_identity.prompt = chat_prompt{sender.bot, sender.chat_id, *asked,
+        if (const auto prompted_telegram_id = db::get_optional<std::int64_t>(row, "prompted_telegram_id"))
+            sender_identity.prompt = chat_prompt{sender.bot, sender.chat_id, *prompted_telegram_id,
                 db::get<std::string>(row, "step"), db::get<std::string>(row, "data")};
         sender_identity.account = student_from_row(row, sender.user.id);
-        if (db::get<bool>(row, "is_new") && !sender.is_group_chatter)
+        if (db::get<bool>(row, "has_changed") && !sender.is_group_chatter)
             changed.add(sender.user);
-        if (db::get<bool>(row, "is_away")) {
-            back_bots.push_back(sender.bot);
-            back_chats.push_back(sender.chat_id);
+        if (db::get<bool>(row, "is_chat_inactive")) {
+            reactivated_bots.push_back(sender.bot);
+            reactivated_chats.push_back(sender.chat_id);
         }
         out.push_back(std::move(sender_identity));
     }
     if (!changed.ids.empty())
         tx.exec(upsert_people, changed.ids, changed.first_names, changed.last_names, changed.usernames,
             changed.languages);
-    if (!back_chats.empty())
-        tx.exec(upsert_chats, back_bots, back_chats);
+    if (!reactivated_chats.empty())
+        tx.exec(upsert_chats, reactivated_bots, reactivated_chats);
     return out;
 }
 

@@ -29,7 +29,7 @@ struct identity
     std::string language; // chosen before there was an account; empty: none
 };
 
-// One identity per sender, in order. A gone chat becomes usable again when a person writes in it.
+// One identity per sender, in order. An unreachable chat becomes reachable again when a person writes in it.
 std::vector<identity> identify_users(db::transaction& tx, const std::vector<update_sender>& senders);
 
 // Erases the data of people who have deleted their accounts: of `only_user_id`, or of all such people.

@@ -17,7 +17,7 @@ struct sign_in_alert
 {
     struct change
     {
-        std::string text; // of the catalogue
+        std::string text; // a translation key
         std::vector<std::pair<std::string, std::string>> values{};
     };
 
@@ -34,7 +34,7 @@ std::vector<sign_in_alert> list_pending_sign_in_alerts(
 struct recent_link
 {
     std::int64_t telegram_id = 0;
-    std::string first_name; // the account's here
+    std::string first_name; // from their account on the site
     base::time_point linked_at{};
 };
 std::optional<recent_link> find_recent_account_link(db::transaction& tx, const base::uuid& user_id);

@@ -8,7 +8,8 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-// A restored backup may be older than the bot's first invoice, which began the reading of Telegram's list.
+// The first invoice normally starts the polling of Telegram's transactions. A restored backup may be older than that
+// invoice, so a payment starts the polling too.
 constexpr db::statement insert_payment{"telegram.insert_payment", R"(
     with begun as (update bots set star_transactions_offset = 0 where name = $2 and star_transactions_offset is null)
     insert into star_payments (charge_id, bot, telegram_id, payment_id, stars, paid_at)

@@ -8,7 +8,7 @@ BOOST_DESCRIBE_STRUCT(student, (), (user_id, telegram_id, is_locked))
 
 namespace {
 
-// The dispatcher asks it with each update: one statement for account, language and permissions.
+// One statement reads the account, its language and its permissions.
 constexpr db::statement select_by_telegram{"students.select_by_telegram", R"(
     select s.user_id, s.telegram_id, s.locale, s.time_zone, r.*
     from accounts.v_students s, telegram.rights_with_teams(s.user_id) r

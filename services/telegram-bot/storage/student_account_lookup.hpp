@@ -27,8 +27,8 @@ struct student
     bool is_staff() const { return !roles.empty() || !teams.empty(); }
 };
 
-// A blank account, which the Mini App has made and which holds nothing yet, counts as none: its owner is still offered
-// the courses, and the options to link an older account.
+// An empty account that the Mini App has created automatically counts as none, so that its owner is still offered the
+// courses, and the ways to link an older account.
 std::optional<student> find_student_by_telegram(db::transaction& tx, std::int64_t telegram_id);
 std::optional<student> find_student_by_id(db::transaction& tx, const base::uuid& user_id);
 

@@ -7,9 +7,9 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-// The person has paid for one of the authors' courses, has accepted one as a gift, or is enrolled in one. Except for
-// videos, an enrollment counts only after the person has signed in, because an author can write any address beside a
-// Stepik ID.
+// `is_student`: the person has paid for one of the authors' courses, has accepted one as a gift, or is enrolled in one.
+// With $3 (anything but videos), an enrollment counts only after the person has signed in, because an author can enter
+// any address beside a Stepik ID.
 constexpr db::statement select_senders{"telegram.select_senders", R"(
     with authors as (select user_id from accounts.v_roles where role = 'author' and course_id = $2),
       theirs as (select $2::bigint as course_id union
@@ -38,7 +38,7 @@ constexpr db::statement select_sender_status{"telegram.select_sender_status", R"
         and not is_counted and admitted_at > now() - interval '1 day') as follow_ups,
       (select coalesce(max(n), 0)::int from (select count(*) as n from telegram.unsolicited_notifications, unnest(senders) sender
         where is_counted and admitted_at > now() - interval '1 day' and sender like 'user/%'
-          and sender = any ($4::text[]) group by sender) counts) as today)"};
+          and sender = any ($4::text[]) group by sender) counts) as sent_today)"};
 
 constexpr db::statement insert_admitted{"telegram.insert_admitted", R"(
     insert into telegram.unsolicited_notifications (user_id, deduplication_key, course_id, senders, is_offer, is_counted)
@@ -54,9 +54,9 @@ constexpr db::statement select_block{"telegram.select_block", R"(
 constexpr db::statement select_staff_recipient{"telegram.select_staff_recipient", R"(
     select from accounts.v_staff_permissions where user_id = $1 and (course_id is null or course_id = $2))"};
 
-// Somebody who counts on a gift must hear what becomes of it, however many guests there are. So a few updates a day
-// are outside the sender's limit, and the last is kept for a cancellation. That one also reaches people who were never
-// notified of the gift, but may have found it on the site.
+// A person who was offered a gift must hear what becomes of it, even if the sender is over the daily limit. So a few
+// updates a day are exempt from that limit, and the last of them is reserved for a cancellation. A cancellation also
+// reaches people who were never notified of the gift, but may have found it on the site.
 bool is_follow_up(const unsolicited_notification& notification, const pqxx::row& status)
 {
     constexpr int max_per_day = 5;
@@ -116,16 +116,16 @@ admission check_sender_limits(db::transaction& tx, const unsolicited_notificatio
     const auto sender_status = tx.exec(select_sender_status, notification.user_id,
         notification.deduplication_key, notification.course_id, senders)[0];
     if (const auto token = db::get_optional<base::uuid>(sender_status, "token"))
-        return {"", token, is_student};
-    // Each event needs its own ticket.
+        return {.drop_reason = "", .token = token, .is_student = is_student};
+    // Tickets are exempt from "one offer per course", because a course has many events.
     if (!is_student && is_offer && !is_ticket && db::get<bool>(sender_status, "had_offer"))
         return {"recipient was already notified about the course"};
     const bool is_counted = !is_student && !is_follow_up(notification, sender_status);
-    if (is_counted && db::get<int>(sender_status, "today") >= daily_unsolicited_limit)
+    if (is_counted && db::get<int>(sender_status, "sent_today") >= daily_unsolicited_limit)
         return {"the sender has reached the daily limit"};
     const auto row = tx.exec(insert_admitted, notification.user_id, notification.deduplication_key,
         notification.course_id, senders, is_offer, is_counted)[0];
-    return {"", db::get<base::uuid>(row, "token"), is_student};
+    return {.drop_reason = "", .token = db::get<base::uuid>(row, "token"), .is_student = is_student};
 }
 
 } // namespace coursegate::telegram_bot

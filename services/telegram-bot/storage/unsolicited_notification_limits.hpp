@@ -20,25 +20,26 @@ inline constexpr int daily_unsolicited_limit = 50;
 
 enum class unsolicited_kind
 {
-    update, // everybody can block it
-    offer,  // an invitation or a gift: likewise, and a non-student gets one for each course
+    update, // a status update; any recipient can block it
+    offer,  // an invitation or a gift; a non-student gets one per course
     video,  // about unlocked or expiring videos, which students always get
 };
 
 struct unsolicited_notification
 {
     base::uuid user_id{};
-    std::string deduplication_key; // a fact that comes again, for another channel, counts once
+    std::string deduplication_key; // a retry by another channel counts only once
     std::int64_t course_id = 0;
     unsolicited_kind kind = unsolicited_kind::update;
 };
 
+// The decision whether a notification may go out.
 struct admission
 {
     std::string drop_reason; // why the notification must not go out; empty: it may
     // For the link that blocks the senders; nullopt: the notification has no link.
     std::optional<base::uuid> token{};
-    bool is_student = false; // of the senders; set beside a token
+    bool is_student = false; // the recipient is a student of the senders; set only with a token
 };
 admission check_sender_limits(db::transaction& tx, const unsolicited_notification& notification);
 

@@ -8,15 +8,16 @@
 namespace coursegate::telegram_bot {
 namespace {
 
+// An update is stored as claimed by $5, unless $5 is empty or its chat has older updates that are not handled yet.
 constexpr db::statement insert_updates{"telegram.insert_updates", R"(
     insert into updates (bot, update_id, chat_id, body, claimed_by, claimed_until)
-    select $1, g.update_id, g.chat_id, g.body, f.taker,
-      case when f.taker is not null then now() + $6 * interval '1 second' end
+    select $1, g.update_id, g.chat_id, g.body, f.claim_owner,
+      case when f.claim_owner is not null then now() + $6 * interval '1 second' end
     from unnest($2::bigint[], $3::bigint[], $4::text[]) as g (update_id, chat_id, body)
     cross join lateral (select case when $5 <> '' and not exists (select from updates w
-        where w.bot = $1 and w.chat_id = g.chat_id and w.handled_at is null) then $5 end as taker) f
+        where w.bot = $1 and w.chat_id = g.chat_id and w.handled_at is null) then $5 end as claim_owner) f
     on conflict (bot, update_id) do nothing
-    returning update_id, claimed_by is not null as is_taken)",
+    returning update_id, claimed_by is not null as is_claimed)",
     db::plan_each_call};
 
 // Claims are serialised, so that each sees the earlier ones and two instances never hold updates of the same
@@ -49,23 +50,23 @@ constexpr db::statement renew_claims{"telegram.renew_claims", R"(
       and u.handled_at is null)"};
 
 // Also releases the chat's later updates, so that the chat keeps its order.
-constexpr db::statement postpone{"telegram.postpone", R"(
+constexpr db::statement postpone_claimed_update{"telegram.postpone_claimed_update", R"(
     update updates set attempt_count = attempt_count + (update_id = $3)::int, claimed_by = null,
       claimed_until = case when update_id = $3 then now() + $5::bigint * interval '1 millisecond' end
     where bot = $2 and chat_id = $4 and claimed_by = $1 and handled_at is null)"};
 
-constexpr db::statement release{"telegram.release",
+constexpr db::statement release_claimed_updates{"telegram.release_claimed_updates",
     "update updates set claimed_by = null, claimed_until = null where claimed_by = $1 and handled_at is null"};
 
 // An update that was given up keeps its text, but without invitation tokens, which may still be valid.
-constexpr db::statement finish{"telegram.finish", R"(
+constexpr db::statement mark_updates_handled{"telegram.mark_updates_handled", R"(
     update updates u set handled_at = now(), failure = nullif(g.failure, ''),
       body = case when g.failure = '' then '' else regexp_replace(u.body, 'link_[0-9a-f]+', 'link_', 'g') end
     from unnest($2::text[], $3::bigint[], $4::text[], $5::bigint[]) as g (bot, update_id, failure, chat_id)
     where u.bot = g.bot and u.chat_id = g.chat_id and u.update_id = g.update_id and u.claimed_by = $1
       and u.handled_at is null
     returning u.bot, u.update_id, exists (select from updates n where n.bot = u.bot
-        and n.chat_id = u.chat_id and n.handled_at is null and n.claimed_by is null) as more)",
+        and n.chat_id = u.chat_id and n.handled_at is null and n.claimed_by is null) as has_more)",
     db::plan_each_call};
 
 constexpr db::statement count_waiting_updates{"telegram.count_waiting_updates", R"(
@@ -94,7 +95,7 @@ stored_updates store_updates(db::transaction& tx, const std::string& bot,
     stored_updates out;
     for (const auto& row :
         tx.exec(insert_updates, bot, ids, chats, bodies, claim_owner, update_claim_duration.count()))
-        if (db::get<bool>(row, "is_taken"))
+        if (db::get<bool>(row, "is_claimed"))
             out.claimed.insert(db::get<std::int64_t>(row, "update_id"));
         else
             out.has_unclaimed = true;
@@ -137,12 +138,12 @@ void renew_update_claims(
 void postpone_update(db::transaction& tx, const std::string& claim_owner, const pending_update& pending,
     std::chrono::milliseconds pause)
 {
-    tx.exec(postpone, claim_owner, pending.bot, pending.id, pending.chat_id, pause.count());
+    tx.exec(postpone_claimed_update, claim_owner, pending.bot, pending.id, pending.chat_id, pause.count());
 }
 
 void release_update_claims(db::transaction& tx, const std::string& claim_owner)
 {
-    tx.exec(release, claim_owner);
+    tx.exec(release_claimed_updates, claim_owner);
 }
 
 // The commit is asynchronous. If a database crash loses it, the update is handled again. None of its messages
@@ -161,9 +162,9 @@ bool commit_update_results(
     }
     std::set<std::pair<std::string, std::int64_t>> owned_updates;
     bool has_more = false;
-    for (const auto& r : tx.exec(finish, claim_owner, bots, ids, failures, chats)) {
+    for (const auto& r : tx.exec(mark_updates_handled, claim_owner, bots, ids, failures, chats)) {
         owned_updates.emplace(db::get<std::string>(r, "bot"), db::get<std::int64_t>(r, "update_id"));
-        has_more = has_more || db::get<bool>(r, "more");
+        has_more = has_more || db::get<bool>(r, "has_more");
     }
     std::vector<new_message> messages;
     for (const auto* t : results)

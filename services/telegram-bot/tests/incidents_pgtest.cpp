@@ -64,7 +64,7 @@ TEST_CASE("course staff are notified once of a problem and once of its resolutio
         // Its button leaves the incident message alone, because that updates itself.
         fixture.responses["GET /v1/failures"]["failures"] = nlohmann::json::array();
         const auto stuck = co_await fixture.press_button(11, "staff_incident");
-        CHECK(stuck.replies.at(0).edits == 0);
+        CHECK(stuck.replies.at(0).edited_message_id == 0);
         CHECK(staff_fixture::text_of(stuck).find("Boomstream is rejecting") != std::string::npos);
         CHECK(staff_fixture::text_of(stuck).find("No problems found") == std::string::npos);
 

@@ -113,7 +113,7 @@ TEST_CASE("a module shows each lesson with its icon, and a lesson shows the next
 {
     student_fixture fixture;
     const auto module = fixture.press_button("sec_5_50_1");
-    CHECK(module.replies.front().edits == 42); // the message with the button is edited
+    CHECK(module.replies.front().edited_message_id == 42); // the message with the button is edited
     CHECK(render_as_text(module) == "📂 <b>Basics</b>\n"
                                     "C++ from the start\n"
                                     "Passed 2 of 3 lessons with tasks · 1 video unlocked\n"

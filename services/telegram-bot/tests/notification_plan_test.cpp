@@ -79,7 +79,7 @@ TEST_CASE("backfill is summarized once, when the course has no pending unlocks")
     CHECK(describe_plan(unlocks, 120s) == "later 220");
     CHECK(describe_plan(unlocks, 220s) == "501 502");
     for (auto& o : unlocks)
-        o.course_has_pending = true;
+        o.course_has_unlocking_lesson = true;
     CHECK(describe_plan(unlocks, 220s) == "later 280");
     CHECK(describe_plan(unlocks, 24h) == "501 502"); // it does not wait forever
     auto late = make_backfill_unlock(503);

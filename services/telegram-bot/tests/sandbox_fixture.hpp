@@ -127,7 +127,7 @@ struct instance
         settings.instance = name;
         settings.timeout = 5s;
         settings.lease = options.lease;
-        settings.conflict = 100ms;
+        settings.conflict_delay = 100ms;
         return settings;
     }
 

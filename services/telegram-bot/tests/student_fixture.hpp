@@ -198,7 +198,7 @@ public:
                 outgoing.chat_id = update.update.chat_id;
                 outgoing.key = reply.key.empty() ? update.idempotency_key() : reply.key;
                 outgoing.content = reply.content;
-                outgoing.edits = reply.edits;
+                outgoing.edited_message_id = reply.edited_message_id;
                 encrypt_message_secret(outgoing, ctx->keys);
                 messages.push_back(std::move(outgoing));
             }

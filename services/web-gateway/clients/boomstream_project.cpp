@@ -37,9 +37,9 @@ async::task<file_list> boomstream_project::list_files(
     base::secret api_key, std::chrono::steady_clock::time_point deadline)
 {
     file_list out;
-    // Files and folders; a page without a new one is the last, even if `offset` is ignored.
+    // A page with no new file or folder ends the folder, so the loop ends even if Boomstream ignores `offset`.
     std::set<std::string> seen_codes;
-    std::vector<std::string> folders{""};
+    std::vector<std::string> folders{""}; // "" is the top folder
     std::size_t offset = 0;
     while (!folders.empty() && std::chrono::steady_clock::now() < deadline) {
         const auto page = co_await client_.list_folder(api_key, folders.front(), offset);
@@ -133,7 +133,8 @@ async::task<bool> boomstream_project::lacks_video(base::secret api_key, std::str
     co_return exists.has_value() && !*exists;
 }
 
-// After a refusal the list decides, because the response to a video that is added twice is unknown.
+// We do not know how Boomstream responds if the video is in the subscription already. So after a rejection this lists
+// the subscription, and succeeds if the video is there.
 async::task<std::optional<credential_problem>> boomstream_project::add_video(
     base::secret api_key, std::string subscription, std::string code)
 {

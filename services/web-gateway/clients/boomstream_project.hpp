@@ -50,7 +50,7 @@ struct boomstream_file
     std::optional<std::string> upload_url{};
 };
 
-// Runs on one executor. Somebody waits for these calls, so their deadline is shorter than the daemons'.
+// Runs on one executor. An author waits in the browser for these calls, so their deadline is shorter than the daemons'.
 class boomstream_project
 {
 public:
@@ -64,20 +64,21 @@ public:
     // As list_videos(), and also sets `kind`.
     async::task<subscription_view> describe_subscription(base::secret api_key, std::string subscription);
 
-    // Returns nothing if Boomstream reports success, which only list_subscriptions() proves.
+    // Returns the error, or nullopt if Boomstream reports success. That report is no proof: check with
+    // list_subscriptions().
     async::task<std::optional<boomstream::outcome>> create_subscription(
         base::secret api_key, std::string name);
 
-    // The files in all folders of the project, as far as they can be listed until `deadline`.
+    // The files in all folders of the project, as many as can be listed before `deadline`.
     async::task<file_list> list_files(base::secret api_key, std::chrono::steady_clock::time_point deadline);
-    // The titles of those of these videos that Boomstream describes until `deadline`, by code.
+    // The videos' titles by code. Videos that Boomstream has not described before `deadline` are left out.
     async::task<std::map<std::string, std::string>> fetch_titles(
         base::secret api_key, std::vector<std::string> codes, std::chrono::steady_clock::time_point deadline);
     // True only if Boomstream says that the project has no such video.
     async::task<bool> lacks_video(base::secret api_key, std::string code);
     // The file with this title among the hundred newest of the project's top folder.
     async::task<boomstream_file> find_file_by_title(base::secret api_key, std::string title);
-    // Sets `upload_url`, which takes one file without a key.
+    // Sets `upload_url`, to which one file can be uploaded without the API key.
     async::task<boomstream_file> create_upload_url(base::secret api_key, std::string title);
     // Succeeds if the subscription has the video afterwards.
     async::task<std::optional<credential_problem>> add_video(

@@ -102,11 +102,12 @@ std::error_code make_error_code(oidc_errc code) noexcept
 
 base::result<key_set> key_set::parse(std::string_view json)
 {
-    const auto j = nlohmann::json::parse(json, nullptr, false);
-    if (!j.is_object() || !j.contains("keys") || !j["keys"].is_array() || j["keys"].size() > max_keys)
+    const auto document = nlohmann::json::parse(json, nullptr, false);
+    if (!document.is_object() || !document.contains("keys") || !document["keys"].is_array() ||
+        document["keys"].size() > max_keys)
         return base::fail(oidc_errc::bad_response, "invalid JSON Web Key Set");
     key_set out;
-    for (const auto& jwk : j["keys"])
+    for (const auto& jwk : document["keys"])
         if (const auto key = jose::key::from_jwk(jwk))
             out.keys_.insert_or_assign(string_or_empty(jwk, "kid"), *key);
     return out;

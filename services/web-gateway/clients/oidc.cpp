@@ -64,13 +64,13 @@ async::task<base::result<oidc_client::endpoints>> oidc_client::discover_endpoint
         co_await fetch(web_, settings_.destination, settings_.issuer + "/.well-known/openid-configuration");
     if (!response.has_value())
         co_return response.error();
-    const auto j = nlohmann::json::parse(response->body, nullptr, false);
-    if (!j.is_object() || string_or_empty(j, "issuer") != settings_.issuer)
+    const auto document = nlohmann::json::parse(response->body, nullptr, false);
+    if (!document.is_object() || string_or_empty(document, "issuer") != settings_.issuer)
         co_return base::fail(oidc_errc::bad_response, "issuer mismatch in the discovery document");
     endpoints found;
-    found.authorize = string_or_empty(j, "authorization_endpoint");
-    found.token = string_or_empty(j, "token_endpoint");
-    found.keys = string_or_empty(j, "jwks_uri");
+    found.authorize = string_or_empty(document, "authorization_endpoint");
+    found.token = string_or_empty(document, "token_endpoint");
+    found.keys = string_or_empty(document, "jwks_uri");
     for (const auto* url : {&found.authorize, &found.token, &found.keys})
         if (!is_secure_endpoint(*url, settings_.issuer))
             co_return base::fail(
@@ -133,10 +133,10 @@ async::task<base::result<std::string>> oidc_client::fetch_id_token(
     const auto response = co_await web_.send(std::move(request));
     if (!response.has_value())
         co_return base::fail(oidc_errc::unreachable, response.error().code.message());
-    const auto j = nlohmann::json::parse(response->body, nullptr, false);
+    const auto document = nlohmann::json::parse(response->body, nullptr, false);
     if (response->status >= 400 && response->status < 500) {
         // Repeat only the standard's error codes: other text may echo what we sent.
-        const auto text = j.is_object() ? string_or_empty(j, "error") : std::string();
+        const auto text = document.is_object() ? string_or_empty(document, "error") : std::string();
         if (text == "invalid_client" || text == "unauthorized_client")
             co_return base::fail(
                 std::errc::permission_denied, "the provider rejected the sign-in application: " + text);
@@ -148,7 +148,7 @@ async::task<base::result<std::string>> oidc_client::fetch_id_token(
     if (response->status != 200)
         co_return base::fail(
             oidc_errc::unreachable, "the token endpoint returned " + std::to_string(response->status));
-    auto token = j.is_object() ? string_or_empty(j, "id_token") : std::string();
+    auto token = document.is_object() ? string_or_empty(document, "id_token") : std::string();
     if (token.empty())
         co_return base::fail(oidc_errc::bad_response, "the token endpoint returned no id_token");
     co_return token;
@@ -164,14 +164,14 @@ async::task<base::result<id_token_claims>> oidc_client::exchange_code(oidc_callb
     const auto token = co_await fetch_id_token(*urls, callback);
     if (!token.has_value())
         co_return token.error();
-    const auto known = co_await fetch_keys(*urls, false);
+    const auto known = co_await fetch_keys(*urls, /*force_refresh=*/false);
     if (!known.has_value())
         co_return known.error();
     auto claims = known->verify_token(*token);
     if (!claims.has_value() && claims.error().code == oidc_errc::unknown_key) {
         // Providers rotate their keys. Reload them only once, so that a token with a made-up key costs one
         // call.
-        const auto fresh = co_await fetch_keys(*urls, true);
+        const auto fresh = co_await fetch_keys(*urls, /*force_refresh=*/true);
         if (!fresh.has_value())
             co_return fresh.error();
         claims = fresh->verify_token(*token);

@@ -7,7 +7,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// An email has one owner; more matches are a list to choose from.
+// An exact address matches one person. Partial matches are offered to the author as a short list.
 constexpr std::size_t max_stepik_matches = 5;
 
 // These few calls follow an author's click, so the rate limit of the route bounds them.

@@ -29,7 +29,8 @@ struct user
     bool has_code = false;
     int boom_code_version = 1;
     base::time_point created_at{};
-    // In place of stepik_user_id (storage/accounts/unverified_stepik_ids).
+    // A Stepik ID that staff entered and that is not in effect yet. It is set in place of stepik_user_id
+    // (storage/accounts/unverified_stepik_ids).
     std::optional<std::int64_t> pending_stepik_user_id{};
 
     // The ID that staff entered or the owner verified, whether or not it is in effect yet.
@@ -71,11 +72,11 @@ struct user_changes
         return !email && !first_name && !last_name && !stepik_user_id && !telegram_id && !phone && !locale;
     }
     // Whether the changes affect who can sign in to the account.
-    bool changes_sign_in_methods(const user& now) const
+    bool changes_sign_in_methods(const user& current) const
     {
-        return (email && *email != now.email) ||
-               (stepik_user_id && *stepik_user_id != now.entered_stepik_id()) ||
-               (telegram_id && *telegram_id != now.telegram_id) || (phone && *phone != now.phone);
+        return (email && *email != current.email) ||
+               (stepik_user_id && *stepik_user_id != current.entered_stepik_id()) ||
+               (telegram_id && *telegram_id != current.telegram_id) || (phone && *phone != current.phone);
     }
 };
 

@@ -28,7 +28,7 @@ constexpr db::statement select_grants_of_lesson{"access.select_grants_of_lesson"
 
 constexpr db::statement select_decision{"access.select_decision", R"(
     select d.open, d.reason, coalesce(w.email, d.closed_by, d.granted_by) as by,
-      coalesce(d.close_reason, d.grant_reason) as because, d.decided_at, (select r.message_to_student from access.v_requests r
+      coalesce(d.close_reason, d.grant_reason) as staff_reason, d.decided_at, (select r.message_to_student from access.v_requests r
         where r.user_id = d.user_id and r.course_id = d.course_id and r.lesson_id = d.lesson_id
           and r.kind = case d.reason when 'locked_manually' then 'revoke' when 'granted_manually' then 'grant' end
         order by r.requested_at desc, r.request_id desc limit 1) as message_to_student
@@ -37,11 +37,11 @@ constexpr db::statement select_decision{"access.select_decision", R"(
     where d.user_id = $1 and d.course_id = $2 and d.lesson_id = $3)"};
 
 constexpr db::statement select_manual_decisions{"access.select_manual_decisions", R"(
-    select d.course_id, d.lesson_id, d.kind = 'grant' as open, coalesce(w.email, d.actor) as by, d.reason as because
+    select d.course_id, d.lesson_id, d.kind = 'grant' as open, coalesce(w.email, d.actor) as by, d.reason as staff_reason
     from accounts.manual_decisions d left join accounts.users w on 'user/' || w.id = d.actor
     where d.user_id = $1)"};
 
-// The problem of a former key is left out. boomstream-grant has a minute to try the new one.
+// For a minute after the key has changed, the old key's problem is hidden, while boomstream-grant tries the new key.
 constexpr db::statement select_provider_health{"access.select_provider_health", R"(
     select course_id, ok, case when exists (select from catalog.courses c where c.course_id = h.course_id
           and c.boomstream_key_updated_at > h.failed_at and c.boomstream_key_updated_at > now() - interval '1 minute') then '[]'
@@ -160,7 +160,7 @@ std::optional<trail_decision> find_access_decision(
     out.open = db::get<bool>(rows[0], "open");
     out.reason = db::get_optional<std::string>(rows[0], "reason").value_or("");
     out.by = db::get_optional<std::string>(rows[0], "by");
-    out.note = db::get_optional<std::string>(rows[0], "because");
+    out.note = db::get_optional<std::string>(rows[0], "staff_reason");
     out.message_to_student = db::get_optional<std::string>(rows[0], "message_to_student");
     out.decided_at = db::get_optional<base::time_point>(rows[0], "decided_at");
     return out;
@@ -174,7 +174,7 @@ std::map<std::pair<std::int64_t, std::int64_t>, manual_decision> load_manual_dec
         const std::pair lesson{
             db::get<std::int64_t>(row, "course_id"), db::get<std::int64_t>(row, "lesson_id")};
         out[lesson] = {db::get<bool>(row, "open"), db::get<std::string>(row, "by"),
-            db::get<std::string>(row, "because")};
+            db::get<std::string>(row, "staff_reason")};
     }
     return out;
 }

@@ -22,10 +22,10 @@ constexpr db::statement select_download{"accounts.select_download", R"(
     select 1 from accounts.audit_log where at > now() - interval '10 minutes' and actor = $1 and action = $2
       and target = $3 and after = $4::jsonb limit 1)"};
 
-constexpr db::statement select_last{
-    "accounts.select_last", "select coalesce(max(id), 0) as id from accounts.audit_log"};
+constexpr db::statement select_last_audit_id{
+    "accounts.select_last_audit_id", "select coalesce(max(id), 0) as id from accounts.audit_log"};
 
-constexpr db::statement select_since{"accounts.select_since", R"(
+constexpr db::statement select_audit_rows_since{"accounts.select_audit_rows_since", R"(
     select coalesce(jsonb_agg(jsonb_build_object('action', action, 'target', target, 'before', before, 'after', after)
       order by id), '[]')::text as changes from accounts.audit_log where id > $1 and request_id = $2)"};
 
@@ -52,12 +52,13 @@ void write_audit(db::transaction& tx, const actor& by, std::string_view action, 
 
 std::int64_t last_audit_id(db::transaction& tx)
 {
-    return db::get<std::int64_t>(tx.exec(select_last)[0], "id");
+    return db::get<std::int64_t>(tx.exec(select_last_audit_id)[0], "id");
 }
 
 nlohmann::json audit_rows_since(db::transaction& tx, std::int64_t last, const std::string& request_id)
 {
-    return nlohmann::json::parse(db::get<std::string>(tx.exec(select_since, last, request_id)[0], "changes"));
+    return nlohmann::json::parse(
+        db::get<std::string>(tx.exec(select_audit_rows_since, last, request_id)[0], "changes"));
 }
 
 void audit_download(db::transaction& tx, const actor& by, std::string_view action, const std::string& target,

@@ -27,7 +27,7 @@ void write_audit(db::transaction& tx, const actor& by, std::string_view action, 
     const nlohmann::json& before, const nlohmann::json& after);
 
 // last_audit_id returns the newest row's id. audit_rows_since returns the rows that one request wrote after that
-// id: a list of {what, target, before, after}.
+// id: a list of {action, target, before, after}.
 std::int64_t last_audit_id(db::transaction& tx);
 nlohmann::json audit_rows_since(db::transaction& tx, std::int64_t last, const std::string& request_id);
 
@@ -36,8 +36,8 @@ nlohmann::json audit_rows_since(db::transaction& tx, std::int64_t last, const st
 void audit_download(db::transaction& tx, const actor& by, std::string_view action, const std::string& target,
     const nlohmann::json& after);
 
-// Logs a change that a person made in another daemon, with the time of the change, but none in the
-// future. `daemon` is the sender as the broker has proved it. Idempotent per `message_id`.
+// Logs a change that a person made in another daemon, with the time of the change, capped at the current time. `daemon`
+// is the sender as the broker has authenticated it. Idempotent per `message_id`.
 void write_remote_audit(db::transaction& tx, const std::string& message_id,
     const events::audit_entry_created& event, const std::string& daemon);
 

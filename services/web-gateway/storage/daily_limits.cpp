@@ -13,8 +13,7 @@ namespace {
 constexpr std::int64_t max_links_per_day = 100;
 constexpr std::int64_t max_links_per_account = 10;
 
-// 500 bytes stand for the row and its indexes. The id of the day's first row lets the index of `who` skip older
-// days.
+// 500 bytes stand for the row and its indexes. The id of the day's first row lets the index on `actor` skip older days.
 constexpr db::statement select_audited_bytes{"accounts.select_audited_bytes", R"(
     select coalesce(sum(500 + coalesce(pg_column_size(before), 0) + coalesce(pg_column_size(after), 0)
       + coalesce(octet_length(reason), 0)), 0)::bigint as bytes

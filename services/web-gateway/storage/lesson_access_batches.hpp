@@ -1,5 +1,5 @@
-// Lessons that staff unlocks or locks manually in one action for one student. Each lesson is its own request,
-// but they make one line in a student's timeline and in the audit log, and for a while they can be undone together.
+// Lessons that staff unlock or lock manually in one action for one student. Each lesson is its own request, but they
+// make one line in a student's timeline and in the audit log, and for a while they can be undone together.
 #pragma once
 
 #include "domain/site_namespace.hpp"
@@ -37,7 +37,7 @@ struct undoable_batch
     std::string email; // of the student
     base::time_point at{};
     bool is_course_paused = false;
-    bool lacks_video = false; // one of its lessons does
+    bool lacks_video = false; // one of its lessons has no video
 };
 // Newest first.
 std::vector<undoable_batch> undoable_batches_for_user(db::transaction& tx, const base::uuid& user_id);

@@ -19,7 +19,7 @@ struct student_scope
     std::string creator; // the author's name in the audit log
 };
 
-inline const student_scope whole_school{true, {}, {}};
+inline const student_scope whole_school{.everybody = true, .courses = {}, .creator = {}};
 
 student_scope scope_of(const staff_member& staff);
 

@@ -25,12 +25,13 @@ constexpr db::statement select_work_request{"accounts.select_work_request",
     "select request_id, kind, course_id, lesson_id, user_id, stepik_user_id, actor, requested_at"
     " from accounts.requests where request_id = $1"};
 
-// Manual decisions stay in force, so they stay.
+// Grants, revocations and resets are never deleted, because these manual decisions stay in force.
 constexpr db::statement delete_old_requests{"accounts.delete_old_requests",
     "delete from accounts.requests where request_id in (select request_id from accounts.requests"
     " where kind not in ('grant', 'revoke', 'reset') and requested_at < now() - interval '30 days' limit $1)"};
 
-// $4: the request is automatic
+// Finds a repair request to reuse. $4: the new request is automatic. The reason 'waits' marks the requests of
+// prioritize_lesson(), which are not repairs.
 constexpr db::statement select_recent_repair{"accounts.select_recent_repair", R"(
     select request_id from accounts.requests
     where kind = 'devices' and user_id = $1 and course_id = $2 and lesson_id = $3 and reason <> 'waits'

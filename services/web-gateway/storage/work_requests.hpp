@@ -47,7 +47,7 @@ base::uuid request_student_sync(db::transaction& tx, const actor& by, std::int64
 base::uuid request_boomstream_audit(
     db::transaction& tx, const actor& by, std::int64_t course_id, bool dry_run, int max_repairs);
 
-// Asks for new devices wherever the student has used them up in the course.
+// Asks to raise the device limit of each of the student's buyers in the course that has reached it.
 base::uuid request_more_devices(
     db::transaction& tx, const actor& by, const base::uuid& user_id, std::int64_t course_id);
 
@@ -57,8 +57,8 @@ base::uuid request_more_devices(
 base::uuid request_playback_repair(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::int64_t lesson_id, bool is_automatic);
 
-// The student is at a lesson that may wait in line behind other grants: its call to Boomstream is to go
-// first. Travels as device_reset_requested with the lesson, at most once in 5 s. A lost request costs only time.
+// Moves the lesson's Boomstream call to the front of the queue, because the student is waiting for it. Sent as
+// device_reset_requested with the lesson's ID, at most once in 5 s. If the event is lost, the call keeps its place.
 void prioritize_lesson(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::int64_t lesson_id);
 

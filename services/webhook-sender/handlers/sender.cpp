@@ -13,10 +13,10 @@ namespace coursegate::webhook_sender {
 namespace {
 
 constexpr int page_rows = 500;
-constexpr std::size_t max_concurrent_requests = 64; // requests of this process
+constexpr std::size_t max_concurrent_requests = 64; // per process
 constexpr std::chrono::seconds delivery_timeout{10};
 constexpr std::chrono::seconds orphan_check_interval{2};
-constexpr std::chrono::milliseconds unsettled_poll{100};
+constexpr std::chrono::milliseconds older_transaction_poll{100};
 constexpr std::chrono::seconds metrics_interval{15};
 
 http::client_settings safe_client_settings(bool allow_private)
@@ -73,7 +73,7 @@ delivery_attempt outcome_of(const due_delivery& delivery, base::result<http::cli
     std::chrono::milliseconds retry_after{0};
     if (response.has_value()) {
         out.response_status = response->status;
-        if (!delivery.has_contacts) // a response may repeat them
+        if (!delivery.has_contacts) // a response might echo the contact details, which are never stored
             out.response_body = truncate_response(std::move(response->body));
         out.is_delivered = response->status / 100 == 2;
         out.is_gone = response->status == 410;
@@ -113,17 +113,17 @@ sender::~sender() = default;
 async::task<void> sender::stop()
 {
     co_await loop_.stop();
-    co_await attempts_.close(false);
+    co_await attempts_.close(/*cancel=*/false);
 }
 
 async::task<std::chrono::microseconds> sender::run_once()
 {
     co_await delete_orphaned_webhooks();
-    const bool unsettled = co_await enqueue_new_events();
+    const bool awaits_older_transaction = co_await enqueue_new_events();
     co_await send_due_deliveries();
     co_await update_metrics();
-    if (unsettled)
-        co_return unsettled_poll;
+    if (awaits_older_transaction)
+        co_return older_transaction_poll;
     co_return has_backlog_ ? metrics_interval : db::fallback_interval;
 }
 
@@ -138,20 +138,20 @@ async::task<void> sender::delete_orphaned_webhooks()
 
 async::task<bool> sender::enqueue_new_events()
 {
-    bool unsettled = false;
+    bool awaits_older_transaction = false;
     bool has_more = true;
     while (has_more && !loop_.is_stopping()) {
         has_more = co_await db_.transact([&](db::transaction& tx) {
             const auto from = load_log_cursor(tx);
             const auto page = read_log(tx, from, page_rows);
-            unsettled = page.more_unsettled;
+            awaits_older_transaction = page.more_unsettled;
             if (!page.end || !advance_log_cursor(tx, from, *page.end))
                 return false;
             add_deliveries(tx, deliveries_for(list_subscribed_webhooks(tx), page.events));
             return page.is_full;
         });
     }
-    co_return unsettled;
+    co_return awaits_older_transaction;
 }
 
 async::task<void> sender::send_due_deliveries()
@@ -171,11 +171,11 @@ async::task<void> sender::deliver(std::shared_ptr<const due_webhook> webhook, co
 {
     const auto started_at = std::chrono::steady_clock::now();
     delivery_attempt attempt;
-    // The owner may have lost the role since the event happened.
     if (webhook->secrets.empty()) {
         attempt = outcome_of(delivery,
             base::fail(base::errc::unknown_key, "The signing secret cannot be decrypted. Rotate it."));
     }
+    // The permission is checked again, because the owner may have lost it since the event happened.
     else if (webhook->owner.has_permission(permission_for_event_type(delivery.type), delivery.course_id)) {
         auto request = build_request(*webhook, delivery);
         auto response = co_await web_.send(std::move(request));

@@ -83,7 +83,7 @@ void require_webhook_access(const visitor& viewer)
             error_kind::forbidden, slug::forbidden, "Only authors and admins can manage webhooks.");
 }
 
-// The form's fields as typed, to fill the form in again after an error.
+// Does not validate, so that the form can be filled in again after an error.
 webhook_settings parse_webhook_form(form& form)
 {
     webhook_settings out;
@@ -114,38 +114,38 @@ bool is_event_type_published(std::string_view type)
     });
 }
 
-// The fields of the form, filled with `now`.
+// The fields of the form, filled with `settings`.
 nlohmann::json form_data(const page_translator& tr, const visitor& viewer,
-    const std::vector<course_title>& courses, const webhook_settings& now)
+    const std::vector<course_title>& courses, const webhook_settings& settings)
 {
     nlohmann::json out;
-    out["url"] = now.url;
-    out["includes_contact_details"] = now.includes_contact_details;
+    out["url"] = settings.url;
+    out["includes_contact_details"] = settings.includes_contact_details;
     const auto rights = rights_as_owner(viewer);
     for (const auto& course : courses)
         if (rights.has_permission(right::exports, course.course_id))
             out["courses"].push_back({{"value", course.course_id}, {"text", course.title},
-                {"chosen", now.course_id == course.course_id}});
+                {"chosen", settings.course_id == course.course_id}});
     // The events of a disabled module are shown only if the webhook has them, so that saving does not drop them.
     const auto is_offered = [&](std::string_view type) {
-        return is_event_type_published(type) || now.types.contains(std::string(type));
+        return is_event_type_published(type) || settings.types.contains(std::string(type));
     };
-    auto single = now.types; // those that no selected preset stands for
+    auto individual_types = settings.types; // those that no selected preset stands for
     for (const auto& preset : presets) {
         const auto types = preset.types();
-        const bool is_checked = std::ranges::includes(now.types, types);
+        const bool is_checked = std::ranges::includes(settings.types, types);
         if (is_checked)
-            std::erase_if(single, [&](const std::string& type) { return types.contains(type); });
+            std::erase_if(individual_types, [&](const std::string& type) { return types.contains(type); });
         if (rights.has_permission(preset.required_right, std::nullopt) &&
             std::ranges::all_of(types, is_offered))
             out["presets"].push_back({{"field", preset.field}, {"name", tr.text(preset.name)},
                 {"help", tr.text(preset.help)}, {"ticked", is_checked}});
     }
-    out["singles_open"] = !single.empty() || !out.contains("presets");
+    out["singles_open"] = !individual_types.empty() || !out.contains("presets");
     for (const auto type : webhook_types)
         if (rights.has_permission(permission_for_event_type(type), std::nullopt) && is_offered(type))
             out["types"].push_back({{"type", type}, {"text", tr.text(events::title_of(type))},
-                {"ticked", single.contains(std::string(type))}});
+                {"ticked", individual_types.contains(std::string(type))}});
     return out;
 }
 
@@ -179,15 +179,15 @@ async::task<http::response> render_webhook_list(const context& ctx, const visito
         data["webhooks"].push_back({{"path", webhook_path(webhook.webhook_id)},
             {"address", webhook.settings.url}, {"course_title", webhook_course_label(tr, courses, webhook)},
             {"state_label", tr.text(state_label(webhook.state))},
-            {"fails", webhook.state == webhook_state::active && webhook.failing_since},
+            {"is_failing", webhook.state == webhook_state::active && webhook.failing_since},
             {"is_active", webhook.state == webhook_state::active},
             {"owner", webhook.owner.empty() ? tr.text(msg("Site administrator")) : webhook.owner}});
     }
     data["none"] = found.empty();
     data["form_first"] = found.empty() || !error.empty();
-    data["of_others"] = rights_of(viewer).changes_all;
+    data["shows_owners"] = rights_of(viewer).changes_all;
     data["once"] = base::to_string(base::new_uuid());
-    data["done"] = confirmation;
+    data["confirmation"] = confirmation;
     data["error"] = error;
     co_return render_page(ctx, viewer, "webhooks", data, error.empty() ? 200 : 422);
 }
@@ -241,7 +241,7 @@ nlohmann::json delivery_row_json(
     out["when_exactly"] = base::to_iso8601(delivery.created_at);
     out["event_title"] =
         tr.text(delivery.type == webhook_test_type ? msg("Test event") : events::title_of(delivery.type));
-    out["follows"] = delivery_status_text(tr, webhook, delivery);
+    out["status_text"] = delivery_status_text(tr, webhook, delivery);
     out["tone"] = badge_of(delivery.state).tone;
     out["attempt_count"] = delivery.attempt_count;
     if (delivery.response_status || !delivery.problem.empty())
@@ -302,7 +302,7 @@ async::task<http::response> render_webhook(const context& ctx, http::request& re
     data["state_label"] =
         tr.text(webhook.state == webhook_state::active && webhook.failing_since ? msg("needs attention")
                                                                                 : state_label(webhook.state));
-    data["wrong"] = problem_text(tr, webhook);
+    data["problem"] = problem_text(tr, webhook);
     if (webhook.state == webhook_state::paused)
         data["paused"] = tr.text(msg("Paused: new events are queued and will be sent when you resume."));
     data["is_active"] = webhook.state == webhook_state::active;
@@ -325,7 +325,7 @@ async::task<http::response> render_webhook(const context& ctx, http::request& re
                         (state ? "&state=" + std::string(base::api_name_of(*state)) : "");
     data["today"] = format_iso_date(base::now(), reader_of(viewer));
     data["once"] = base::to_string(base::new_uuid());
-    data["done"] = completed_action ? confirmation_message(tr, *completed_action) : std::string();
+    data["confirmation"] = completed_action ? confirmation_message(tr, *completed_action) : std::string();
     data["error"] = error;
     co_return render_page(ctx, viewer, "webhook", data, error.empty() ? 200 : 422);
 }
@@ -343,10 +343,10 @@ async::task<http::response> webhooks_page(const context& ctx, http::request& req
     std::string confirmation;
     if (request.query.get("deleted"))
         confirmation = ctx.pages.text(viewer.language, msg("Webhook deleted."));
-    co_return co_await render_webhook_list(ctx, viewer, defaults, confirmation, "");
+    co_return co_await render_webhook_list(ctx, viewer, defaults, confirmation, /*error=*/"");
 }
 
-// The secret is on the page that answers, and nowhere else.
+// Only this form's response shows the secret.
 // The webhook, its audit row and the encrypted response are one transaction. A crash before COMMIT leaves none; after
 // it the form sent again shows the same secret.
 async::task<http::response> create_webhook_form(
@@ -371,14 +371,14 @@ async::task<http::response> create_webhook_form(
             });
         }));
     if (!error.empty())
-        co_return co_await render_webhook_list(ctx, viewer, settings, "", error);
+        co_return co_await render_webhook_list(ctx, viewer, settings, /*confirmation=*/"", error);
     co_return render_secret(ctx, viewer, response);
 }
 
 async::task<http::response> webhook_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     require_webhook_access(viewer);
-    co_return co_await render_webhook(ctx, request, viewer, std::nullopt, "");
+    co_return co_await render_webhook(ctx, request, viewer, std::nullopt, /*error=*/"");
 }
 
 // A crash before COMMIT changes nothing; a resent form saves the same values.
@@ -387,9 +387,9 @@ async::task<http::response> change_webhook_form(
 {
     require_webhook_access(viewer);
     const auto id = path_uuid(request, "id");
-    auto f = submitted_form(request);
-    const auto settings = parse_webhook_form(f);
-    f.reject_unread_fields();
+    auto form = submitted_form(request);
+    const auto settings = parse_webhook_form(form);
+    form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const auto error =
         co_await catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
@@ -412,10 +412,10 @@ async::task<http::response> webhook_command_form(
 {
     require_webhook_access(viewer);
     const auto id = path_uuid(request, "id");
-    auto f = submitted_form(request);
+    auto form = submitted_form(request);
     const auto action =
-        site::validate_one_of(f.text("command"), "command", {"pause", "resume", "test", "delete"});
-    f.reject_unread_fields();
+        site::validate_one_of(form.text("command"), "command", {"pause", "resume", "test", "delete"});
+    form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const webhook_changes changes{.state = action == "pause" ? webhook_state::paused : webhook_state::active};
     co_await ctx.db.transact([&](db::transaction& tx) {
@@ -437,9 +437,9 @@ async::task<http::response> rotate_webhook_secret_form(
 {
     require_webhook_access(viewer);
     const auto id = path_uuid(request, "id");
-    auto f = submitted_form(request);
-    const auto call = form_idempotency_key(viewer, request, f);
-    f.reject_unread_fields();
+    auto form = submitted_form(request);
+    const auto call = form_idempotency_key(viewer, request, form);
+    form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const auto secret = generate_webhook_secret();
     const auto response = co_await ctx.db.transact([&](db::transaction& tx) {

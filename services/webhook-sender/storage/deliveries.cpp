@@ -32,8 +32,8 @@ constexpr db::statement lock_cursor{"webhooks.lock_cursor",
 constexpr db::statement update_cursor{
     "webhooks.update_cursor", "update webhooks.event_log_cursor set xid = $1::xid8, seq = $2"};
 
-constexpr db::statement select_listening{"webhooks.select_listening", R"(
-    select w.webhook_id, w.types, w.course_id, w.user_id is null as by_token, r.*
+constexpr db::statement select_subscribed_webhooks{"webhooks.select_subscribed_webhooks", R"(
+    select w.webhook_id, w.types, w.course_id, w.user_id is null as is_admin_token, r.*
     from webhooks.webhooks w, webhooks.rights_of(w.user_id) r where w.state <> 'off')"};
 
 // Locks in id order, so that two transactions that lock several webhooks can't deadlock.
@@ -47,11 +47,12 @@ constexpr db::statement insert_deliveries{"webhooks.insert_deliveries", R"(
     from unnest($1::uuid[], $2::uuid[], $3::text[], $4::bigint[], $5::text[], $6::text[])
     with ordinality as t (webhook_id, event_id, type, course_id, ordering_key, body, ordinal)
     join webhooks.webhooks w on w.webhook_id = t.webhook_id
-    -- deleted just now
+    -- skips a webhook that was just deleted
     order by t.ordinal on conflict (webhook_id, event_id) do nothing)"};
 
 // Among the waiting deliveries with the same `ordering_key`, makes the first due and the others not due. Skips a
-// group with a leased delivery: settling that delivery runs this statement again.
+// group with a leased delivery: recording its outcome runs this statement again. The last condition selects only the
+// rows that have to change.
 constexpr db::statement schedule_first_waiting{"webhooks.schedule_first_waiting", R"(
     update webhooks.deliveries d set due_at = case when d.delivery_id = q.first then now() end
     from (select w.webhook_id, w.ordering_key, min(w.delivery_id) as first
@@ -64,8 +65,8 @@ constexpr db::statement schedule_first_waiting{"webhooks.schedule_first_waiting"
 
 // Picks at random among the webhooks with due deliveries, so that each gets its turn. An owner with 16 attempts in
 // progress waits, because twenty slow webhooks would otherwise take all requests of a process.
-constexpr db::statement lock_ready{"webhooks.lock_ready", R"(
-    select w.webhook_id, w.user_id, w.url, w.includes_contact_details, w.failing_since is not null as fails, w.secret_ciphertext,
+constexpr db::statement lock_due_webhook{"webhooks.lock_due_webhook", R"(
+    select w.webhook_id, w.user_id, w.url, w.includes_contact_details, w.failing_since is not null as is_failing, w.secret_ciphertext,
       case when w.old_secret_expires_at > now() then w.old_secret_ciphertext end as old_secret_ciphertext
     from webhooks.webhooks w where w.state = 'active'
       and exists (select 1 from webhooks.deliveries d where d.webhook_id = w.webhook_id
@@ -77,10 +78,10 @@ constexpr db::statement lock_ready{"webhooks.lock_ready", R"(
     order by random() limit 1 for update of w skip locked)"};
 
 constexpr db::statement select_owner{
-    "webhooks.select_owner", "select $1::uuid is null as by_token, * from webhooks.rights_of($1)"};
+    "webhooks.select_owner", "select $1::uuid is null as is_admin_token, * from webhooks.rights_of($1)"};
 
 // The lease of 30 seconds is longer than an attempt and storing its outcome may take.
-constexpr db::statement take_due{"webhooks.take_due", R"(
+constexpr db::statement lease_deliveries{"webhooks.lease_deliveries", R"(
     update webhooks.deliveries set attempt_count = attempt_count + 1, last_attempt_at = now(),
       first_attempt_at = coalesce(first_attempt_at, now()),
       claimed_until = now() + interval '30 seconds', due_at = now() + interval '30 seconds'
@@ -91,11 +92,11 @@ constexpr db::statement take_due{"webhooks.take_due", R"(
     returning delivery_id, event_id, type, course_id, ordering_key, body, attempt_count, first_attempt_at)"};
 
 constexpr db::statement lock_webhook{"webhooks.lock_webhook", R"(
-    select state, user_id, course_id, failing_since, failing_since is not null as fails,
-      coalesce(failing_since <= now() - make_interval(hours => $2), false) as fails_for_long
+    select state, user_id, course_id, failing_since, failing_since is not null as is_failing,
+      coalesce(failing_since <= now() - make_interval(hours => $2), false) as is_retry_period_over
     from webhooks.webhooks where webhook_id = $1 for update)"};
 
-constexpr db::statement update_tried{"webhooks.update_tried", R"(
+constexpr db::statement update_attempt_outcome{"webhooks.update_attempt_outcome", R"(
     update webhooks.deliveries set state = $3, due_at = $4, claimed_until = null, response_status = $5,
       response_body = $6, problem = $7, duration_ms = $8
     where delivery_id = $1 and attempt_count = $2 and state = 'waiting' returning last_attempt_at)"};
@@ -143,7 +144,7 @@ constexpr db::statement delete_old{"webhooks.delete_old", R"(
 
 owner_rights read_owner_rights(const pqxx::row& row)
 {
-    if (db::get<bool>(row, "by_token"))
+    if (db::get<bool>(row, "is_admin_token"))
         return {all_rights()};
     const auto roles = db::get<std::vector<std::string>>(row, "roles");
     const auto courses = db::get<std::vector<std::int64_t>>(row, "courses");
@@ -151,7 +152,8 @@ owner_rights read_owner_rights(const pqxx::row& row)
         parse_team_rights(db::get<std::vector<std::string>>(row, "teams"))};
 }
 
-// Changes only the copy that is sent, so that no row keeps contacts and each attempt asks again.
+// Changes only the copy that is sent, so that contact details are never stored and each attempt checks the permissions
+// again.
 void prepare_body(
     db::transaction& tx, const owner_rights& owner, bool includes_contact_details, due_delivery& delivery)
 {
@@ -174,9 +176,9 @@ std::string audit_target(const webhook& webhook)
 
 // The caller must have locked the rows of these webhooks.
 void schedule_next_deliveries(db::transaction& tx, const std::vector<base::uuid>& webhooks,
-    const std::vector<std::string>& ordering_key)
+    const std::vector<std::string>& ordering_keys)
 {
-    tx.exec(schedule_first_waiting, webhooks, ordering_key);
+    tx.exec(schedule_first_waiting, webhooks, ordering_keys);
 }
 
 // `found`: the webhook's row, as it was before this attempt.
@@ -206,10 +208,10 @@ void notify_owner_disabled(db::transaction& tx, const actor& by, const due_webho
 
 int schedule_resent(db::transaction& tx, const base::uuid& webhook_id, const pqxx::result& resent_rows)
 {
-    const auto ordering_key = db::column<std::string>(resent_rows, "ordering_key");
-    schedule_next_deliveries(tx, std::vector<base::uuid>(ordering_key.size(), webhook_id), ordering_key);
+    const auto ordering_keys = db::column<std::string>(resent_rows, "ordering_key");
+    schedule_next_deliveries(tx, std::vector<base::uuid>(ordering_keys.size(), webhook_id), ordering_keys);
     tx.notify(due_channel);
-    return static_cast<int>(ordering_key.size());
+    return static_cast<int>(ordering_keys.size());
 }
 
 } // namespace
@@ -235,7 +237,7 @@ bool advance_log_cursor(db::transaction& tx, const log_position& from, const log
 std::vector<subscribed_webhook> list_subscribed_webhooks(db::transaction& tx)
 {
     std::vector<subscribed_webhook> out;
-    for (const auto& row : tx.exec(select_listening)) {
+    for (const auto& row : tx.exec(select_subscribed_webhooks)) {
         subscribed_webhook webhook;
         webhook.webhook_id = db::get<base::uuid>(row, "webhook_id");
         const auto types = db::get<std::vector<std::string>>(row, "types");
@@ -252,24 +254,24 @@ void add_deliveries(db::transaction& tx, const std::vector<new_delivery>& delive
     if (deliveries.empty())
         return;
     std::vector<base::uuid> webhooks, ids;
-    std::vector<std::string> types, ordering_key, bodies;
+    std::vector<std::string> types, ordering_keys, bodies;
     std::vector<std::int64_t> courses;
     for (const auto& delivery : deliveries) {
         webhooks.push_back(delivery.webhook_id);
         ids.push_back(delivery.event_id);
         types.push_back(delivery.type);
         courses.push_back(delivery.course_id.value_or(0));
-        ordering_key.push_back(delivery.ordering_key);
+        ordering_keys.push_back(delivery.ordering_key);
         bodies.push_back(delivery.body);
     }
     tx.exec(lock_webhooks, webhooks);
-    tx.exec(insert_deliveries, webhooks, ids, types, courses, ordering_key, bodies);
-    schedule_next_deliveries(tx, webhooks, ordering_key);
+    tx.exec(insert_deliveries, webhooks, ids, types, courses, ordering_keys, bodies);
+    schedule_next_deliveries(tx, webhooks, ordering_keys);
 }
 
 std::optional<due_webhook> lease_due_deliveries(db::transaction& tx, const base::keyring& keys)
 {
-    const auto ready = tx.exec(lock_ready, max_in_flight);
+    const auto ready = tx.exec(lock_due_webhook, max_in_flight);
     if (ready.empty())
         return std::nullopt;
     const auto& webhook_row = ready[0];
@@ -284,8 +286,8 @@ std::optional<due_webhook> lease_due_deliveries(db::transaction& tx, const base:
                 out.secrets.push_back(std::move(secret));
     out.owner =
         read_owner_rights(tx.exec(select_owner, db::get_optional<base::uuid>(webhook_row, "user_id"))[0]);
-    const int limit = db::get<bool>(webhook_row, "fails") ? 1 : max_in_flight;
-    for (const auto& row : tx.exec(take_due, out.webhook_id, limit))
+    const int limit = db::get<bool>(webhook_row, "is_failing") ? 1 : max_in_flight;
+    for (const auto& row : tx.exec(lease_deliveries, out.webhook_id, limit))
         prepare_body(tx, out.owner, db::get<bool>(webhook_row, "includes_contact_details"),
             out.deliveries.emplace_back(db::read<due_delivery>(row)));
     return out;
@@ -300,14 +302,15 @@ void record_attempt(db::transaction& tx, const due_webhook& webhook, const due_d
     const auto state = attempt.is_delivered      ? delivery_state::delivered
                        : attempt.next_attempt_at ? delivery_state::waiting
                                                  : delivery_state::abandoned;
-    const auto updated_rows =
-        tx.exec(update_tried, delivery.delivery_id, delivery.attempt_count, state, attempt.next_attempt_at,
-            attempt.response_status, attempt.response_body, attempt.problem, attempt.duration.count());
+    const auto updated_rows = tx.exec(update_attempt_outcome, delivery.delivery_id, delivery.attempt_count,
+        state, attempt.next_attempt_at, attempt.response_status, attempt.response_body, attempt.problem,
+        attempt.duration.count());
     if (updated_rows.empty())
         return;
     schedule_next_deliveries(tx, {webhook.webhook_id}, {delivery.ordering_key});
 
-    const bool was_failing = db::get<bool>(found[0], "fails");
+    const bool was_failing = db::get<bool>(found[0], "is_failing");
+    // A success ends a run of failures, and the first failure begins one.
     if (attempt.is_delivered == was_failing) {
         const auto since = was_failing
                                ? db::param(nullptr)
@@ -315,7 +318,7 @@ void record_attempt(db::transaction& tx, const due_webhook& webhook, const due_d
         tx.exec(update_failing, webhook.webhook_id, since);
     }
     const bool is_dead =
-        attempt.is_gone || (!attempt.is_delivered && db::get<bool>(found[0], "fails_for_long"));
+        attempt.is_gone || (!attempt.is_delivered && db::get<bool>(found[0], "is_retry_period_over"));
     if (!is_dead || db::get<webhook_state>(found[0], "state") == webhook_state::off)
         return;
     const auto reason = attempt.is_gone ? disable_reason::gone : disable_reason::failing;
@@ -377,18 +380,18 @@ int resend_failed(db::transaction& tx, const actor& by, const webhook& webhook, 
     return count;
 }
 
-// Rearranges the rest, so that a delivery that waited behind a deleted delivery does not wait forever.
+// Reschedules the remaining deliveries, so that a delivery that waited behind a deleted delivery does not wait forever.
 int purge_deliveries(db::transaction& tx, int limit)
 {
     if (tx.exec(lock_old).empty())
         return 0;
     std::vector<base::uuid> webhooks;
-    std::vector<std::string> ordering_key;
+    std::vector<std::string> ordering_keys;
     for (const auto& r : tx.exec(delete_old, limit)) {
         webhooks.push_back(db::get<base::uuid>(r, "webhook_id"));
-        ordering_key.push_back(db::get<std::string>(r, "ordering_key"));
+        ordering_keys.push_back(db::get<std::string>(r, "ordering_key"));
     }
-    schedule_next_deliveries(tx, webhooks, ordering_key);
+    schedule_next_deliveries(tx, webhooks, ordering_keys);
     return static_cast<int>(webhooks.size());
 }
 

@@ -8,8 +8,8 @@
 namespace coursegate::webhook_sender {
 namespace {
 
-// $1: the event. An order that is no gift and a task are the person's own acts. A Stepik ID that an author entered
-// counts in that author's courses only.
+// $1 is the event. A person who placed an order or submitted a task has approached the course, so their details are
+// included; a gift does not count. A Stepik ID that an author entered counts in that author's courses only.
 constexpr db::statement select_contacts{"webhooks.select_contacts", R"(
     with e as (select * from jsonb_to_record($1::jsonb)
       as e (user_id uuid, stepik_user_id bigint, course_id bigint, order_id uuid, task_id uuid))

@@ -9,6 +9,8 @@
 namespace coursegate::webhook_sender {
 namespace {
 
+// Reads only finished transactions. Events of other types than $4 come back with a null body, so that the cursor passes
+// them.
 constexpr db::statement select_events{"webhooks.select_events", R"(
     select xid, seq, case when event->>'type' = any ($4) then event end as event
     from accounts.v_event_log

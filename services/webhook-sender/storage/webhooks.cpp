@@ -29,7 +29,8 @@ constexpr db::statement insert_webhook{"webhooks.insert_webhook",
     "insert into webhooks.webhooks (webhook_id, user_id, url, types, course_id, state, secret_ciphertext, includes_contact_details,"
     " is_owned_by_member) values ($1, $2, $3, $4, $5, $6, $7, $8, webhooks.is_member($2, $5))"};
 
-constexpr db::statement select_seen{"webhooks.select_seen", R"(
+// Here and below: $1 is true for an admin, who sees all webhooks, and $2 is the viewer.
+constexpr db::statement select_visible_webhooks{"webhooks.select_visible_webhooks", R"(
     select w.webhook_id, w.url, w.types, w.course_id, w.includes_contact_details, w.state, w.disabled_reason, w.failing_since, w.created_at,
       case when w.old_secret_expires_at > now() then w.old_secret_expires_at end as old_secret_expires_at,
       coalesce((select email from accounts.v_notification_settings o where o.user_id = w.user_id), '') as owner
@@ -66,12 +67,12 @@ constexpr db::statement update_secret{"webhooks.update_secret",
 constexpr db::statement delete_one{
     "webhooks.delete_one", "delete from webhooks.webhooks where webhook_id = $1"};
 
-constexpr db::statement delete_former{"webhooks.delete_former", R"(
+constexpr db::statement delete_former_member_webhooks{"webhooks.delete_former_member_webhooks", R"(
     delete from webhooks.webhooks where webhook_id in (select webhook_id from webhooks.former_member_webhooks)
     returning webhook_id, url, course_id)"};
 
-constexpr db::statement delete_left{
-    "webhooks.delete_left", "delete from webhooks.webhooks where user_id = $1"};
+constexpr db::statement delete_user_webhooks{
+    "webhooks.delete_user_webhooks", "delete from webhooks.webhooks where user_id = $1"};
 
 // Erases the free text that people wrote about a deleted account. The delivery stays, because it may still
 // have to be sent.
@@ -241,7 +242,7 @@ std::vector<webhook> webhooks_of(
 {
     std::vector<webhook> out;
     for (const auto& r :
-        tx.exec(select_seen, rights_of(viewer).changes_all, owner_user_id(viewer), after, limit))
+        tx.exec(select_visible_webhooks, rights_of(viewer).changes_all, owner_user_id(viewer), after, limit))
         out.push_back(read_webhook(r));
     return out;
 }
@@ -260,22 +261,23 @@ webhook change_webhook(db::transaction& tx, const actor& by, const visitor& view
     if (changes.course_id && *changes.course_id)
         require_course_quota(count_other_webhooks(tx, viewer, webhook_id, *changes.course_id));
     const auto before = load_for_update(tx, viewer, webhook_id);
-    auto now = before.settings;
-    now.url = changes.url.value_or(now.url);
-    now.types = changes.types.value_or(now.types);
-    now.course_id = changes.course_id.value_or(now.course_id);
-    now.includes_contact_details = changes.includes_contact_details.value_or(now.includes_contact_details);
+    auto after = before.settings;
+    after.url = changes.url.value_or(after.url);
+    after.types = changes.types.value_or(after.types);
+    after.course_id = changes.course_id.value_or(after.course_id);
+    after.includes_contact_details =
+        changes.includes_contact_details.value_or(after.includes_contact_details);
     if (changes.types || changes.course_id)
-        require_event_permissions(viewer, now);
+        require_event_permissions(viewer, after);
     const auto state = changes.state.value_or(before.state);
-    if (now == before.settings && state == before.state)
+    if (after == before.settings && state == before.state)
         return before;
-    tx.exec(update_settings, webhook_id, now.url, to_vector(now.types), now.course_id,
-        now.includes_contact_details);
+    tx.exec(update_settings, webhook_id, after.url, to_vector(after.types), after.course_id,
+        after.includes_contact_details);
     if (state != before.state)
         tx.exec(update_state, webhook_id, state);
-    write_audit(tx, service, by, "webhook.change", webhook_audit_target(webhook_id, now.course_id),
-        audit_snapshot(before.settings, before.state), audit_snapshot(now, state));
+    write_audit(tx, service, by, "webhook.change", webhook_audit_target(webhook_id, after.course_id),
+        audit_snapshot(before.settings, before.state), audit_snapshot(after, state));
     tx.notify(due_channel);
     return require_webhook(tx, viewer, webhook_id);
 }
@@ -307,17 +309,16 @@ void delete_webhooks_of_former_members(db::transaction& tx)
 {
     actor by;
     by.principal = service;
-    for (const auto& row : tx.exec(delete_former))
+    for (const auto& row : tx.exec(delete_former_member_webhooks))
         write_audit(tx, service, by, "webhook.delete",
             webhook_audit_target(
                 db::get<base::uuid>(row, "webhook_id"), db::get_optional<std::int64_t>(row, "course_id")),
             {{"host", webhook_host(db::get<std::string>(row, "url"))}}, nullptr);
 }
 
-// Their webhooks stop receiving events as soon as their roles end.
 void erase_user_data(db::transaction& tx, const base::uuid& user_id)
 {
-    tx.exec(delete_left, user_id);
+    tx.exec(delete_user_webhooks, user_id);
     tx.exec(erase_free_text, user_id);
 }
 

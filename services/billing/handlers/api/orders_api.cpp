@@ -101,10 +101,10 @@ async::task<http::response> gift_product_route(
     gift.email = site::validate_email(body.text("email"), "email");
     body.reject_unread_fields();
     const auto by = viewer.as_actor(request);
-    const bool may_ask = co_await ctx.db.transact([&](db::transaction& tx) {
+    const bool is_lookup_allowed = co_await ctx.db.transact([&](db::transaction& tx) {
         return allow_gift_recipient_lookup(tx, by, viewer, gift.product_id, gift.email);
     });
-    if (!may_ask)
+    if (!is_lookup_allowed)
         co_return http::response::error(
             429, std::string(site::slug::too_many_requests), gift_lookup_limit_error().message(), "email");
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
@@ -136,8 +136,12 @@ async::task<http::response> refund_order_route(
         load_authorized_shop(tx, viewer, order.seller_id);
         if (quantity)
             refund_items_as_staff(tx, by, id, *quantity, reason);
-        else if (const auto m = parse_money(amount, order.total.currency))
-            authorize_and_refund(tx, by, viewer, {id, *m, revokes_access.value_or(m->parts == 0), reason});
+        else if (const auto parsed_amount = parse_money(amount, order.total.currency))
+            authorize_and_refund(tx, by, viewer,
+                {.order_id = id,
+                    .amount = *parsed_amount,
+                    .revokes_access = revokes_access.value_or(parsed_amount->parts == 0),
+                    .reason = reason});
         else
             throw site::invalid("amount", "Enter an amount such as 1500 or 1500.50.");
         return site::json_response(200, order_details_json(tx, load_visible_order(tx, viewer, id)));

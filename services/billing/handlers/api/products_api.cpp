@@ -11,7 +11,7 @@ namespace coursegate::billing {
 namespace {
 
 constexpr std::size_t max_contents = 1000;
-constexpr std::size_t max_prices = 7;
+constexpr std::size_t max_prices = 7; // one for each currency
 
 std::optional<std::string> parse_seller_param(const http::request& request)
 {
@@ -21,7 +21,7 @@ std::optional<std::string> parse_seller_param(const http::request& request)
     return out;
 }
 
-// Leaves the ids unset: the product id comes from the URL, the seller id from the seller.
+// Leaves the ids unset: the caller takes the product id from the URL, and resolves the seller.
 product parse_product_body(site::body_reader& body)
 {
     product out;
@@ -114,9 +114,9 @@ async::task<http::response> put_product_route(
     params.product_id = id;
     const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        auto p = params;
-        p.seller_id = resolve_seller(tx, viewer, seller_param).seller_id;
-        authorize_and_save_product(tx, by, viewer, p);
+        auto to_save = params;
+        to_save.seller_id = resolve_seller(tx, viewer, seller_param).seller_id;
+        authorize_and_save_product(tx, by, viewer, to_save);
         return site::json_response(200, versioned_product_json(tx, *find_product(tx, id)));
     });
 }

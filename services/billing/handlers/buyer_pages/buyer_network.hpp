@@ -12,7 +12,8 @@
 
 namespace coursegate::billing {
 
-// An HMAC of the widest network; nullopt if a daemon, such as the bot, acts for the buyer.
+// An HMAC of the widest IP range that contains the buyer's address; nullopt if a daemon, such as the bot, acts for the
+// buyer.
 inline std::optional<std::string> buyer_network(const context& ctx, const http::request& request)
 {
     if (request.remote_address.empty())

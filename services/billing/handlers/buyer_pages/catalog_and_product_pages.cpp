@@ -97,9 +97,11 @@ product_list_view load_product_list(db::transaction& tx, std::int64_t course_id,
     out.products = list_products_on_sale(tx, course_id);
     if (!seller_id.is_nil())
         std::erase_if(out.products, [&](const product& product) { return product.seller_id != seller_id; });
-    const auto opening =
+    const auto with_lesson =
         lesson_id == 0 ? std::set<base::uuid>() : products_with_lesson(tx, course_id, lesson_id);
-    const auto unlocks_lesson = [&](const product& product) { return opening.contains(product.product_id); };
+    const auto unlocks_lesson = [&](const product& product) {
+        return with_lesson.contains(product.product_id);
+    };
     if (std::ranges::any_of(out.products, unlocks_lesson)) // else show the course's other products
         std::erase_if(out.products, std::not_fn(unlocks_lesson));
     for (const auto& product : out.products)
@@ -162,7 +164,7 @@ nlohmann::json product_list_json(const site::page_translator& tr, const product_
             catalog.owned.contains(product.product_id) || catalog.redundant.contains(product.product_id);
         if (!product.listing_title.empty())
             card.update({{"path", listing_page_path(product, checkout)}, {"title", product.listing_title},
-                {"is_least", catalog.with_other_prices.contains(product.listing_path)}});
+                {"is_lowest_price", catalog.with_other_prices.contains(product.listing_path)}});
         const auto first = std::ranges::find(catalog.parts, product.product_id, &content_view::product_id);
         card["goods_path"] =
             product.listing_path.empty() && first != catalog.parts.end() ? first->path : product.listing_path;
@@ -170,21 +172,21 @@ nlohmann::json product_list_json(const site::page_translator& tr, const product_
     }
     data.update(catalog_sections_json(tr, data["products"]));
     for (const auto& [id, shop] : catalog.sellers)
-        data["laws"].push_back(legal_details_json(tr, shop.first, shop.second));
+        data["seller_details"].push_back(legal_details_json(tr, shop.first, shop.second));
     return data;
 }
 
-// The featured video comes from the first of the first few products that has one.
+// The featured video is the first trailer or free lesson among the first three products.
 async::task<http::response> render_home_page_shop(const context& ctx, const visitor& viewer)
 {
-    landing_content story;
+    landing_content landing;
     const auto catalog = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        auto out = load_product_list(tx, 0, 0, viewer);
+        auto out = load_product_list(tx, /*course_id=*/0, /*lesson_id=*/0, viewer);
         std::erase_if(
             out.products, [&](const product& product) { return !has_videos_or_goods(out, product); });
         for (std::size_t i = 0; i < std::min<std::size_t>(out.products.size(), 3); ++i) {
-            story = load_landing_content(tx, out.products[i].product_id);
-            if (!story.free_lesson.empty() || !story.texts.trailer.empty())
+            landing = load_landing_content(tx, out.products[i].product_id);
+            if (!landing.free_lesson.empty() || !landing.texts.trailer.empty())
                 break;
         }
         return out;
@@ -193,9 +195,9 @@ async::task<http::response> render_home_page_shop(const context& ctx, const visi
         co_return http::response::text(204, "");
     const site::page_translator tr(ctx.pages, viewer);
     auto data = product_list_json(tr, catalog, viewer);
-    if (story.has_poster) // the product's image is on its card below
-        story.cover.clear();
-    data["story"] = landing_page_json(tr, story, "");
+    if (landing.has_poster) // the product's image is on its card below
+        landing.cover.clear();
+    data["landing"] = landing_page_json(tr, landing, /*course_cover=*/"");
     co_return to_response(ctx.pages.render_content("home_page_shop", data, reader_of(viewer)));
 }
 
@@ -234,7 +236,8 @@ std::vector<money> quoted_prices(
             view.is_code_for_one = quoted.is_code_for_one;
         }
     }
-    if (view.has_code && view.refusal == order_error::code_not_applicable) // only in another currency
+    if (view.has_code &&
+        view.refusal == order_error::code_not_applicable) // the code applies in another currency
         view.refusal = checkout.refusal;
     if (view.has_code &&
         view.refusal == order_error::price_changed) // the page shows the code's discount instead
@@ -252,16 +255,16 @@ money parse_custom_amount(db::transaction& tx, const base::uuid& seller_id, cons
     if (options.empty() || (is_in_mini_app(viewer) && currency != currency::stars))
         throw site::validation_error("amount", msg("The seller does not accept this payment method."));
     const amount_limits widest_limits{{1, currency}, max_custom_amount(currency)};
-    amount_limits all{widest_limits.max_amount, widest_limits.min_amount};
+    amount_limits accepted{widest_limits.max_amount, widest_limits.min_amount};
     for (const auto& method : options) {
         const auto limits = payment_limits_of(method, currency).value_or(widest_limits);
-        all.min_amount.parts = std::min(all.min_amount.parts, limits.min_amount.parts);
-        all.max_amount.parts = std::max(all.max_amount.parts, limits.max_amount.parts);
+        accepted.min_amount.parts = std::min(accepted.min_amount.parts, limits.min_amount.parts);
+        accepted.max_amount.parts = std::max(accepted.max_amount.parts, limits.max_amount.parts);
     }
-    if (amount.parts < all.min_amount.parts || amount.parts > all.max_amount.parts)
+    if (amount.parts < accepted.min_amount.parts || amount.parts > accepted.max_amount.parts)
         throw site::validation_error("amount", msg("Enter an amount from {least} to {max}."),
-            {{"least", format_money(all.min_amount, viewer.language)},
-                {"max", format_money(all.max_amount, viewer.language)}});
+            {{"least", format_money(accepted.min_amount, viewer.language)},
+                {"max", format_money(accepted.max_amount, viewer.language)}});
     return amount;
 }
 
@@ -280,8 +283,8 @@ void load_custom_amount(
     catch (const site::request_error& error) {
         view.amount_error = error;
     }
-    view.payment_options =
-        list_payment_options(tx, view.product.seller_id, view.product.prices, viewer, false);
+    view.payment_options = list_payment_options(
+        tx, view.product.seller_id, view.product.prices, viewer, /*has_limited_seats=*/false);
 }
 
 void load_renewal_options(db::transaction& tx, product_view& view, const visitor& viewer)
@@ -299,7 +302,7 @@ product_view load_product_view(
     db::transaction& tx, const base::uuid& product_id, const checkout_fields& checkout, const visitor& viewer)
 {
     auto found = find_product(tx, product_id);
-    // Links to a withdrawn product are out there, so its page stays and says so.
+    // A withdrawn product keeps its page, because links to it have been shared. The page says that the sale has ended.
     if (!found || (!found->is_purchasable() && found->state != product_state::withdrawn &&
                       found->listing_path.empty() && !can_view_drafts(viewer, *found)))
         throw site::not_found("Product not found.");
@@ -449,7 +452,7 @@ async::task<http::response> render_product_page(
     put_chosen_option_first(view, checkout);
     if (is_attempt_allowed)
         co_await end_promo_attempt(ctx, viewer, checkout.code, view.refusal);
-    if (view.is_off_sale && !view.product.listing_path.empty()) // that page says why
+    if (view.is_off_sale && !view.product.listing_path.empty()) // the listing's page says why
         co_return http::response::redirect(listing_page_path(view.product, checkout));
     checkout.quantity = view.quantity;
     const site::page_translator tr(ctx.pages, viewer);
@@ -465,7 +468,7 @@ async::task<http::response> render_product_page(
         data, reader_of(viewer));
     const auto description = input::shorten(site::markdown_to_text(view.product.description), 200);
     part.summary = description.empty() ? view.product.title : description;
-    if (const auto picture = data["story"].value("picture", ""); !picture.empty())
+    if (const auto picture = data["landing"].value("picture", ""); !picture.empty())
         part.image = ctx.site_url + picture;
     if (view.is_sold_out)
         part.scripts.push_back(ctx.pages.asset_path("waitlist.js"));
@@ -514,7 +517,7 @@ async::task<http::response> seller_shop_page(
     std::optional<seller> found;
     const auto catalog = co_await ctx.db.snapshot([&](db::transaction& tx) {
         found = find_seller(tx, seller_id);
-        return load_product_list(tx, 0, 0, viewer, seller_id);
+        return load_product_list(tx, /*course_id=*/0, /*lesson_id=*/0, viewer, seller_id);
     });
     if (!found)
         throw site::not_found("Seller not found.");
@@ -522,7 +525,7 @@ async::task<http::response> seller_shop_page(
     checkout.tracking_tag = site::normalize_source_tag(request.query.get("from").value_or(""));
     auto data = product_list_json(site::page_translator(ctx.pages, viewer), catalog, viewer, checkout);
     data["heading"] = found->name;
-    data.erase("section_links"); // they may lead to other sellers
+    data.erase("section_links"); // they may lead to other sellers' products
     co_return to_response(ctx.pages.render_content("shop", data, reader_of(viewer)));
 }
 

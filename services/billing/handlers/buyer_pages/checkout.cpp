@@ -67,11 +67,11 @@ order_input build_order_input(const visitor& viewer, const base::uuid& product_i
 
 // web-gateway saves the name to the account. Throws `request_error` naming "full_name".
 void save_attendee_name(
-    db::transaction& tx, const visitor& viewer, const std::string& email_text, bool is_required)
+    db::transaction& tx, const visitor& viewer, const std::string& full_name, bool is_required)
 {
-    const events::name_entered e{viewer.user_id, validate_form_line(email_text, "full_name", 100)};
-    if (!e.name.empty())
-        outbox::add(tx, service, e);
+    const events::name_entered event{viewer.user_id, validate_form_line(full_name, "full_name", 100)};
+    if (!event.name.empty())
+        outbox::add(tx, service, event);
     else if (is_required)
         throw validation_error("full_name", texts::msg("Enter your name."));
 }
@@ -88,7 +88,7 @@ http::response sold_out_page(const context& ctx, const visitor& viewer, const ba
     const std::string& title, const checkout_fields& checkout)
 {
     const nlohmann::json data{{"title", title}, {"product_path", path_of_product(product_id)},
-        {"line_path", path_of_product(product_id) + "/waitlist"}, {"quantity", checkout.quantity},
+        {"waitlist_path", path_of_product(product_id) + "/waitlist"}, {"quantity", checkout.quantity},
         {"from", checkout.tracking_tag}};
     return to_response(ctx.pages.render_content("sold_out", data, reader_of(viewer)), 422);
 }
@@ -190,14 +190,14 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
 {
     const auto product_id = site::path_uuid(request, "product");
     auto form = site::submitted_form(request);
-    // Nothing: the buyer wants to see the price first.
+    // Absent if the buyer has clicked "Apply" for a promo code, and not "Buy".
     const auto option = form.text_if_sent("payment_method");
     const auto nonce = option ? form.text("once") : form.text_or("once", "");
-    // The unlock mode that the page showed; nothing: a page from the previous version.
+    // The unlock mode that the page showed; absent if the previous release rendered the page.
     const auto expected_unlock_mode = form.text_if_sent("unlock_mode");
     auto checkout = read_checkout_form(form);
     form.reject_unread_fields();
-    if (!option) // by a redirect, so that the back button and a reload show the discount again
+    if (!option) // redirect, so that the back button and a reload show the discount again
         co_return http::response::redirect(checkout_path(product_id, checkout));
 
     const bool needs_sign_in_method = co_await needs_own_sign_in_method(ctx, viewer, product_id);
@@ -212,11 +212,11 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
     if (checkout.refusal)
         co_return co_await render_product_page(ctx, viewer, product_id, checkout);
     placed_order placed;
-    std::optional<std::string> sold_out; // the product's title
+    std::optional<std::string> sold_out_title;
     checkout.error =
         co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
-            sold_out = title_if_sold_out(tx, product_id, viewer.user_id);
-            if (sold_out)
+            sold_out_title = title_if_sold_out(tx, product_id, viewer.user_id);
+            if (sold_out_title)
                 return;
             auto params = build_order_input(viewer, product_id, checkout, chosen_option);
             params.order_id = order_id;
@@ -228,7 +228,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
                 return;
             if (expected_unlock_mode &&
                 *expected_unlock_mode !=
-                    base::name_of(placed.order.unlock_mode)) // the rollback takes the order back
+                    base::name_of(placed.order.unlock_mode)) // the exception rolls the order back
                 throw validation_error("unlock_mode",
                     texts::msg(
                         "The seller has changed how videos unlock. Review the new terms before you buy."));
@@ -242,11 +242,12 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
                         texts::msg("I agree to receive offers and discounts by email from this seller")));
         }));
     co_await end_promo_attempt(ctx, viewer, checkout.code, placed.refusal);
-    if (sold_out)
-        co_return sold_out_page(ctx, viewer, product_id, *sold_out, checkout);
+    if (sold_out_title)
+        co_return sold_out_page(ctx, viewer, product_id, *sold_out_title, checkout);
     if (!checkout.error.empty())
         co_return co_await render_product_page(ctx, viewer, product_id, checkout);
-    if (placed.refusal == order_error::price_changed && !checkout.code.empty()) // entered, and not applied
+    // The page did not show the discount yet.
+    if (placed.refusal == order_error::price_changed && !checkout.code.empty())
         co_return http::response::redirect(checkout_path(product_id, checkout));
     if (placed.refusal) {
         checkout.refusal = placed.refusal;
@@ -271,16 +272,16 @@ async::task<http::response> handle_pay_order(
     const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto order_id = site::path_uuid(request, "order");
-    auto f = site::submitted_form(request);
-    const auto choice = f.text("payment_method");
+    auto form = site::submitted_form(request);
+    const auto choice = form.text("payment_method");
     const auto method = base::find_enum<provider_kind>(choice);
-    f.reject_unread_fields();
+    form.reject_unread_fields();
     const auto product_id = co_await ctx.db.read_once(
         [&](db::transaction& tx) { return load_own_order(tx, viewer, order_id).product_id; });
     const bool needs_sign_in_method = co_await needs_own_sign_in_method(ctx, viewer, product_id);
     if (needs_sign_in_method)
         co_return redirect_to_sign_in_setup(path_of_purchase(order_id));
-    if (choice.find(' ') != choice.npos) // a provider with a price
+    if (choice.find(' ') != choice.npos) // a payment_option key, which names a currency too
         co_return co_await pay_in_other_currency(ctx, viewer, order_id, choice);
     const auto state = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto order = load_own_order(tx, viewer, order_id);
@@ -342,7 +343,7 @@ async::task<http::response> buy_product_route(
         auto out = place_order(tx, params);
         is_renewable = !out.refusal && (renews || (method && can_order_renew(tx, out.order, *method)));
         if (!out.refusal && expected_unlock_mode &&
-            *expected_unlock_mode != out.order.unlock_mode) // the rollback takes the order back
+            *expected_unlock_mode != out.order.unlock_mode) // the exception rolls the order back
             throw site::request_error(site::error_kind::conflict, "unlock_mode_changed",
                 "The seller has changed how videos unlock.", "unlock_mode");
         return out;

@@ -95,11 +95,11 @@ nlohmann::json landing_page_json(
         out["rating"] = tr.plural(msg("rated {stars} out of 5 ({n} review)"),
             msg("rated {stars} out of 5 ({n} reviews)"), landing.reviews, {{"stars", stars}});
     }
-    out["has_standing"] = out.contains("students") || out.contains("rating");
+    out["has_students_or_rating"] = out.contains("students") || out.contains("rating");
     for (const auto& q : parse_faq(landing.texts.questions))
-        out["questions"].push_back({{"asked", q.question}, {"answer", markdown_to_html(q.answer, 3)}});
+        out["questions"].push_back({{"question", q.question}, {"answer", markdown_to_html(q.answer, 3)}});
     for (const auto& e : landing.faq)
-        out["questions"].push_back({{"asked", e.question}, {"answer", markdown_to_html(e.answer, 3)}});
+        out["questions"].push_back({{"question", e.question}, {"answer", markdown_to_html(e.answer, 3)}});
     out["course_id"] = landing.course_id;
     out["has_questions"] = out.contains("questions");
     for (const auto& allowance : landing.allowances) {
@@ -108,7 +108,7 @@ nlohmann::json landing_page_json(
         if (allowance.due_hours.value_or(0) > 0)
             allowance_text += " · " + tr.plural(msg("feedback within {n} hour"),
                                           msg("feedback within {n} hours"), *allowance.due_hours);
-        out["allowances"].push_back({{"gives", allowance_text},
+        out["allowances"].push_back({{"benefit", allowance_text},
             {"package", landing.allowances.size() > 1 ? allowance.title : std::string()}});
     }
     return out;
@@ -119,16 +119,16 @@ nlohmann::json legal_details_json(
 {
     const auto path = path_of_shop(shop.seller_id) + "/terms";
     nlohmann::json out{{"shop_name", shop.name}, {"shop_path", path_of_shop(shop.seller_id)},
-        {"terms_path", path}, {"who", shop.name}, {"write_to", shop.contact},
-        {"write_link", contact_url(shop.contact)}, {"has_terms", terms.has_value()}};
+        {"terms_path", path}, {"seller_name", shop.name}, {"seller_contact", shop.contact},
+        {"seller_contact_url", contact_url(shop.contact)}, {"has_terms", terms.has_value()}};
     if (!terms)
         return out;
-    out["who"] = terms->legal_name;
+    out["seller_name"] = terms->legal_name;
     out["kind"] = business_type_label(tr, terms->kind);
     out["tax_number"] = terms->tax_number;
     out["offer_link"] = is_web_url(terms->offer) ? terms->offer : path + "#offer";
     out["privacy_link"] = is_web_url(terms->privacy) ? terms->privacy : path + "#privacy";
-    out["money_back"] =
+    out["refund_summary"] =
         terms->refund_tier_days.empty() ? tr.text(msg("Refund policy")) : format_refund_tier(tr, *terms, 0);
     return out;
 }

@@ -55,7 +55,7 @@ enum class checkout_return
 struct purchase_view
 {
     billing::order order;
-    paid_order_view after;
+    paid_order_view paid_sections;
     money remaining; // to be paid
     std::vector<payment> payments;
     std::vector<refund> refunds;
@@ -72,7 +72,7 @@ struct purchase_view
     std::optional<missing_enrollment> to_enrol;
     std::vector<waitlist_entry> waitlist_entries;  // for the same product
     std::vector<provider_kind> in_test_mode;       // read for staff only
-    std::optional<subscription> subscribed;        // that the order belongs to
+    std::optional<subscription> subscribed;        // the order's subscription
     std::vector<provider_kind> renewing_providers; // read for an open order with the buyer's consent
 
     // The buyer has opened the next period's order to change the payment method.
@@ -101,7 +101,8 @@ struct purchase_view
         state.is_owned = is_owned;
         return purchase_status_of(state);
     }
-    // On the provider's page. An order that has expired meanwhile may still have been paid.
+    // Whether the buyer may just have paid on the provider's page. An order that has expired meanwhile may still have
+    // been paid.
     bool may_have_paid() const
     {
         return !payments.empty() && payments.front().state == payment_state::open &&
@@ -119,7 +120,7 @@ purchase_view load_purchase_view(db::transaction& tx, const visitor& viewer, con
 {
     purchase_view out;
     out.order = load_own_order(tx, viewer, order_id);
-    out.after = load_paid_order_view(tx, out.order);
+    out.paid_sections = load_paid_order_view(tx, out.order);
     out.remaining = amount_due(tx, out.order);
     out.payments = list_order_payments(tx, order_id);
     out.refunds = list_order_refunds(tx, order_id);
@@ -159,7 +160,7 @@ purchase_view load_purchase_view(db::transaction& tx, const visitor& viewer, con
         !out.allows_custom_amount()) // a tip has its own link back
         out.stream_path = find_return_path(tx, out.order.seller_id, out.order.tracking_tag);
     if (!out.stream_path.empty())
-        out.after.is_fresh = false; // a lesson must not start over the sound of the stream
+        out.paid_sections.is_fresh = false; // no autoplay, because the buyer is still listening to the stream
     if (out.order.state != order_state::open && out.order.state != order_state::paid)
         out.is_owned = is_already_owned(tx, order_id);
     return out;
@@ -184,18 +185,18 @@ bool shows_refund_message(const purchase_view& view)
 
 status_message refund_message(const site::page_translator& tr, const purchase_view& view)
 {
-    const auto closed = view.allows_custom_amount()
-                            ? tr.text(msg("The seller has refunded your payment."))
-                            : tr.text(msg("You no longer have access to this purchase."));
+    const auto consequence = view.allows_custom_amount()
+                                 ? tr.text(msg("The seller has refunded your payment."))
+                                 : tr.text(msg("You no longer have access to this purchase."));
     if (view.order.is_free())
         return {tr.text(msg("The order was cancelled")), tr.text(msg("No payment is due."))};
     if (!shows_refund_message(view))
-        return {tr.text(msg("Refund")), closed};
+        return {tr.text(msg("Refund")), consequence};
     const texts::values amount{{"amount", format_money(view.refunds.front().amount, tr.language())}};
     if (view.refunds.front().state == refund_state::returned)
-        return {tr.text(msg("{amount} refunded"), amount), closed};
+        return {tr.text(msg("{amount} refunded"), amount), consequence};
     return {tr.text(msg("Your refund of {amount} is on its way"), amount),
-        tr.text(msg("It may take a few days to appear on your statement.")) + " " + closed};
+        tr.text(msg("It may take a few days to appear on your statement.")) + " " + consequence};
 }
 
 std::string refund_status_text(
@@ -232,16 +233,16 @@ std::string access_instructions(const site::page_translator& tr, const purchase_
         return {};
     if (view.items.empty())
         return tr.text(msg("Your purchase is ready to use."));
-    if (view.after.refund.is_used && !view.allows_custom_amount())
+    if (view.paid_sections.refund.is_used && !view.allows_custom_amount())
         return tr.text(msg("You have used this purchase."));
     const auto& first = view.items.front();
     return tr.text(first.note.empty() ? first.description : first.note);
 }
 
 std::string deadline_text(
-    const site::page_translator& tr, const purchase_view& view, std::string_view without_seats)
+    const site::page_translator& tr, const purchase_view& view, std::string_view text_without_seats)
 {
-    return tr.text(view.order.holds_seats ? msg("Your seat is reserved until {by}.") : without_seats,
+    return tr.text(view.order.holds_seats ? msg("Your seat is reserved until {by}.") : text_without_seats,
         {{"by", tr.format_event_time(view.due_by())}});
 }
 
@@ -353,7 +354,7 @@ nlohmann::json payment_buttons_json(const site::page_translator& tr, const purch
     auto out = nlohmann::json::array();
     for (const auto& method : options)
         out.push_back({{"payment_method", base::name_of(method)},
-            {"how", payment_method_label(tr, method, view.in_test_mode)},
+            {"method_label", payment_method_label(tr, method, view.in_test_mode)},
             {"sum", format_money(view.remaining, tr.language())}});
     for (const auto& other : view.in_other_currencies) {
         auto method_label = payment_method_label(tr, other.option.provider.value(), view.in_test_mode);
@@ -363,7 +364,7 @@ nlohmann::json payment_buttons_json(const site::page_translator& tr, const purch
                             ? msg("{method}. One payment. Later renewals use your saved payment method.")
                             : msg("{method}. One payment, without automatic renewal."),
                     {{"method", method_label}});
-        out.push_back({{"payment_method", other.option.form_key()}, {"how", method_label},
+        out.push_back({{"payment_method", other.option.form_key()}, {"method_label", method_label},
             {"sum", format_money(other.option.price, tr.language())}});
     }
     return out;
@@ -439,11 +440,11 @@ void add_payment_data(nlohmann::json& data, const site::page_translator& tr, con
     const bool has_left = stage == purchase_status::awaiting_payment &&
                           view.return_kind != checkout_return::other &&
                           !view.payments.front().pay_url.empty();
-    data["has_left"] = has_left;
+    data["has_left_payment_page"] = has_left;
     data["shows_others"] = has_left || stage == purchase_status::payment_failed;
-    data["came"] = view.return_kind == checkout_return::cancelled ? "cancelled"
-                   : view.return_kind == checkout_return::back    ? "back"
-                                                                  : "";
+    data["return_kind"] = view.return_kind == checkout_return::cancelled ? "cancelled"
+                          : view.return_kind == checkout_return::back    ? "back"
+                                                                         : "";
     data["no_payment_method"] = can_pay && data["first"].empty();
     data["has_others"] = !options.empty();
     data["others"] = std::move(options);
@@ -473,7 +474,7 @@ nlohmann::json purchase_page_data(
     }
     data["stream_path"] = view.stream_path;
     if (view.to_enrol)
-        data["to_enrol"] = {{"has_stepik", view.to_enrol->has_stepik},
+        data["missing_enrollment"] = {{"has_stepik", view.to_enrol->has_stepik},
             {"course_url", courses::stepik_course_link(view.to_enrol->course_id)}};
     const bool is_past = stage == purchase_status::access_expired ||
                          stage == purchase_status::order_expired || stage == purchase_status::cancelled ||
@@ -481,8 +482,9 @@ nlohmann::json purchase_page_data(
     const bool is_renewing = view.subscribed && !view.subscribed->is_cancelled();
     if (is_past && !is_renewing && !view.is_owned && view.product && view.product->is_purchasable() &&
         !view.product->is_restricted && !view.allows_custom_amount())
-        data["again"] = reorder_path(view.order);
-    data["wants_again"] = stage == purchase_status::access_expired || stage == purchase_status::order_expired;
+        data["reorder_path"] = reorder_path(view.order);
+    data["suggests_reorder"] =
+        stage == purchase_status::access_expired || stage == purchase_status::order_expired;
     if (view.order.ends_at && stage == purchase_status::active)
         data["ends"] = tr.format_last_day(*view.order.ends_at);
     data["returned"] = format_refunded_items(tr, view.order);
@@ -490,12 +492,12 @@ nlohmann::json purchase_page_data(
         data["paid_on"] = tr.format_day(*view.order.paid_at);
     if (!shows_refund_message(view))
         for (const auto& r : view.refunds)
-            data["returns"].push_back({{"sentence", refund_status_text(tr, r, view)},
-                {"why", r.is_automatic && r.detail != never_arrived ? tr.text(buyer_refund_reason(r))
-                                                                    : std::string()}});
+            data["refunds"].push_back({{"sentence", refund_status_text(tr, r, view)},
+                {"reason", r.is_automatic && r.detail != never_arrived ? tr.text(buyer_refund_reason(r))
+                                                                       : std::string()}});
     data["has_receipt"] = view.order.paid_at.has_value() && view.order.total.parts > 0;
     data["seller"] = view.sold_by ? view.sold_by->name : std::string();
-    add_paid_order_data(data, tr, view.after);
+    add_paid_order_data(data, tr, view.paid_sections);
     add_renewal_data(data, tr, view);
     if (!view.waitlist_entries.empty() && view.waitlist_entries.front().order_id == view.order.order_id)
         add_waitlist_offer(data, tr, view.order, stage == purchase_status::needs_payment_method);
@@ -571,15 +573,15 @@ http::response redirect_to_sign_in_setup(const std::string& next)
 async::task<http::response> purchase_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto order_id = site::path_uuid(request, "order");
-    auto body = [&](db::transaction& tx) { return load_purchase_view(tx, viewer, order_id); };
-    auto view = co_await ctx.db.snapshot(body);
+    auto load_view = [&](db::transaction& tx) { return load_purchase_view(tx, viewer, order_id); };
+    auto view = co_await ctx.db.snapshot(load_view);
     const bool forwards_to_provider = request.query.get("pay").has_value();
     const bool is_return_from_provider =
         !forwards_to_provider && !request.query.get("again") && !is_in_mini_app(viewer);
     // A payment is polled at most once a second, so we may have to wait.
     for (int attempts = 0; is_return_from_provider && attempts < 4 && view.may_have_paid(); ++attempts) {
         const bool has_asked = co_await ctx.payments.poll_payment_now(view.payments.front().payment_id);
-        view = co_await ctx.db.snapshot(body);
+        view = co_await ctx.db.snapshot(load_view);
         if (has_asked)
             break;
     }
@@ -636,9 +638,9 @@ async::task<http::response> purchases_page(const context& ctx, http::request& re
         row["is_first"] = order.state == order_state::open && std::exchange(is_first, false);
         data[is_unpaid ? "unpaid" : "purchases"].push_back(std::move(row));
     }
-    data["lines"] = waitlist_entries_json(tr, entries);
-    data["has_lines"] = !data["lines"].empty();
-    data["has_left_line"] = request.query.get("left").has_value();
+    data["waitlist_entries"] = waitlist_entries_json(tr, entries);
+    data["has_waitlist_entries"] = !data["waitlist_entries"].empty();
+    data["has_left_waitlist"] = request.query.get("left").has_value();
     if (asks_about_telegram)
         data["link_telegram"] = link_telegram_path(request.path);
     data["has_unpaid"] = !data["unpaid"].empty();

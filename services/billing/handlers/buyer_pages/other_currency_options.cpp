@@ -12,7 +12,7 @@ std::vector<currency_option> other_currency_options(
     if (order.state != order_state::open || amount_due(tx, order) != order.total)
         return {};
     const auto sold_product = find_product(tx, order.product_id).value_or(product{});
-    // A new order must be what the buyer has read.
+    // The replacement must have the terms that the buyer agreed to.
     if (sold_product.unlock_mode != order.unlock_mode ||
         load_terms_version(tx, order.product_id) != order.terms_version)
         return {};

@@ -32,7 +32,7 @@ paid_order_view load_paid_order_view(db::transaction& tx, const order& order)
 void add_paid_order_data(nlohmann::json& data, const site::page_translator& tr, const paid_order_view& view)
 {
     if (view.sold_by)
-        data["law"] = legal_details_json(tr, *view.sold_by, view.terms);
+        data["legal_details"] = legal_details_json(tr, *view.sold_by, view.terms);
     const auto& refund_status = view.refund;
     if (view.video)
         data["first_video"] = {{"lesson_title", view.video->title},
@@ -40,8 +40,7 @@ void add_paid_order_data(nlohmann::json& data, const site::page_translator& tr, 
             {"lesson_path", "/lessons/" + std::to_string(view.video->lesson_id) +
                                 "?course=" + std::to_string(view.video->course_id)}};
     const bool is_due = refund_status.due && refund_status.due->parts > 0;
-    data["money_back_request"] = {{"may_ask", refund_status.can_request},
-        {"is_asked", refund_status.is_pending},
+    data["refund_status"] = {{"may_ask", refund_status.can_request}, {"is_asked", refund_status.is_pending},
         {"declined",
             refund_status.state == refund_request_state::declined ? refund_status.answer : std::string()},
         {"is_late", refund_status.due && !is_due},
@@ -54,9 +53,9 @@ async::task<http::response> handle_refund_request(
     const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto order_id = site::path_uuid(request, "order");
-    auto f = site::submitted_form(request);
-    const auto reason = f.text("reason");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto reason = form.text("reason");
+    form.reject_unread_fields();
     const auto error =
         co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
             request_refund(tx, load_own_order(tx, viewer, order_id).order_id, reason);

@@ -24,7 +24,7 @@ struct paid_order_view
     std::optional<seller_terms> terms;
 };
 paid_order_view load_paid_order_view(db::transaction& tx, const order& order);
-// Adds "first_video", "money_back_request", "consequences" and "law" to the data of purchase.html.
+// Adds "first_video", "refund_status", "consequences" and "legal_details" to the data of purchase.html.
 void add_paid_order_data(nlohmann::json& data, const site::page_translator& tr, const paid_order_view& view);
 
 async::task<http::response> handle_refund_request(

@@ -55,7 +55,7 @@ std::string payment_method_label(
 // "paid", or "paid (test)".
 std::string with_test_suffix(const site::page_translator& tr, const std::string& text, bool is_test);
 
-std::vector<std::string> non_empty_lines(const std::string& text); // without empty ones
+std::vector<std::string> non_empty_lines(const std::string& text);
 
 // One payment method for a product.
 struct payment_option
@@ -66,7 +66,7 @@ struct payment_option
     std::string key_without_amount() const; // "yookassa RUB "
     // The form's value for this option: "yookassa RUB 150000", with the price that the page showed.
     std::string form_key() const;
-    // Throws `request_error` naming "way".
+    // Throws `request_error` naming "payment_method".
     static payment_option from_form_key(const std::string& key);
 };
 

@@ -67,7 +67,7 @@ std::string order_error_text(const site::page_translator& tr, order_error error)
     return {};
 }
 
-// A code that counts only after sign-in may have lowered the price, or left nothing to pay.
+// Ignores the amount, because a promo code that was checked after sign-in may have lowered it, even to 0.
 bool is_option_selected(const payment_option& option, const checkout_fields& checkout)
 {
     if (!option.provider)
@@ -112,11 +112,12 @@ nlohmann::json payment_option_json(const site::page_translator& tr, const produc
     const auto next = path + (provider_needs_email(option.provider) ? "&needs_email=1" : "");
     const auto price = format_price(tr, option.price);
     nlohmann::json out{{"key", option.form_key()}, {"price", price}, {"is_free", option.price.parts == 0},
-        {"take", tr.text(view.limit.is_free_seat || view.product.event_starts_at ? msg("Reserve a seat")
-                                                                                 : msg("Get it for free"))},
+        {"free_button_label",
+            tr.text(view.limit.is_free_seat || view.product.event_starts_at ? msg("Reserve a seat")
+                                                                            : msg("Get it for free"))},
         {"button", pay_button_label(tr, option)}, {"option_path", path},
         {"sign_in", "/login?next=" + base::percent_encode(next)},
-        {"how",
+        {"method_label",
             option.provider ? payment_method_label(tr, *option.provider, view.in_test_mode) : std::string()}};
     if (checkout.plan == checkout_plan::once)
         out["button"] = tr.text(
@@ -195,7 +196,7 @@ void add_quantity_links(nlohmann::json& data, const product_view& view, checkout
     data["has_quantities"] =
         view.limit.max_quantity > 1 && (!view.payment_options.empty() || view.quantity > 1);
     data["is_code_for_one"] = view.has_code && view.is_code_for_one;
-    data["is_free_place"] = view.limit.is_free_seat;
+    data["is_free_seat"] = view.limit.is_free_seat;
     data["costs_nothing"] = view.product.is_free();
     checkout.payment_option_key.clear();
     for (checkout.quantity = 1; checkout.quantity <= view.limit.max_quantity; ++checkout.quantity) {
@@ -211,7 +212,7 @@ void add_quantity_links(nlohmann::json& data, const product_view& view, checkout
 
 void add_landing_and_modules(nlohmann::json& data, const site::page_translator& tr, const product_view& view)
 {
-    data["story"] =
+    data["landing"] =
         landing_page_json(tr, view.landing, view.parts.empty() ? std::string() : view.parts.front().cover);
     data["has_modules"] = !view.modules.empty();
     for (const auto& course_module : view.modules) {
@@ -312,26 +313,27 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
     data["unlock_mode"] = base::name_of(view.product.unlock_mode);
     data["unlock_description"] = unlock_mode_text(tr, view.product.unlock_mode);
     data["adds_nothing"] = view.gain.adds_nothing;
-    if (!view.renewal_start || view.gain.adds_nothing) // a renewal says until when it lasts
+    if (!view.renewal_start ||
+        view.gain.adds_nothing) // for a renewal, the page shows the new end date instead
         data["gain"] = format_product_gain(tr, view.gain);
     if (view.renewal_start)
         data["ends"] = tr.format_last_day(*view.renewal_start);
     data["goods"] = item_links_json(tr, view.parts);
     for (const auto& p : view.items)
-        data["items"].push_back(
-            {{"gives", tr.text(p.description)}, {"note", p.note.empty() ? std::string() : tr.text(p.note)}});
+        data["items"].push_back({{"benefit", tr.text(p.description)},
+            {"note", p.note.empty() ? std::string() : tr.text(p.note)}});
     add_seat_availability(data, tr, view);
     data["listing_path"] = view.product.listing_path;
     data["listing_title"] = view.product.listing_title;
     if (view.waitlist && view.product.is_purchasable())
-        data["line"] = waitlist_form_json(tr,
+        data["waitlist_form"] = waitlist_form_json(tr,
             {.product_id = view.product.product_id,
                 .quantity = checkout.quantity,
                 .tracking_tag = checkout.tracking_tag},
             *view.waitlist);
-    data["is_by_piece"] = view.product.is_sold_per_unit;
+    data["is_sold_per_unit"] = view.product.is_sold_per_unit;
     if (view.sold_by)
-        data["law"] = legal_details_json(tr, *view.sold_by, view.terms);
+        data["legal_details"] = legal_details_json(tr, *view.sold_by, view.terms);
     if (view.renews_until)
         data["renews_until"] = tr.format_last_day(*view.renews_until);
     data["contact"] = view.sold_by ? view.sold_by->contact : std::string();
@@ -346,10 +348,10 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
             is_in_mini_app(viewer) ? ctx.site_url + path_of_product(view.product.product_id) : std::string();
     }
     if (view.has_code && !view.payment_options.empty()) {
-        const auto& now = view.payment_options.front().price;
-        const auto before = std::ranges::find(view.product.prices, now.currency, &money::currency);
-        data["was"] = format_money(*before, tr.language());
-        data["is_less"] = *before != now;
+        const auto& discounted = view.payment_options.front().price;
+        const auto before = std::ranges::find(view.product.prices, discounted.currency, &money::currency);
+        data["regular_price"] = format_money(*before, tr.language());
+        data["is_discounted"] = *before != discounted;
     }
 
     add_landing_and_modules(data, tr, view);

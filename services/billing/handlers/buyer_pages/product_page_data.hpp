@@ -39,8 +39,9 @@ struct product_view
     std::optional<waitlist_status> waitlist; // set if the visitor may want more seats than are left
     // Set if buying would renew: when the visitor's term ends.
     std::optional<base::time_point> renewal_start{};
-    std::optional<subscription> subscribed;   // the visitor's, unless it is cancelled
-    std::vector<std::string> replaced_titles; // of the subscriptions that one to this product would end
+    std::optional<subscription> subscribed; // the visitor's, unless it is cancelled
+    std::vector<std::string>
+        replaced_titles; // of the subscriptions that subscribing to this product would replace
     std::vector<provider_kind> renewing_providers;
     std::optional<base::time_point> first_term_end{}; // if the visitor subscribed now
     std::optional<site::request_error> amount_error;  // of a product with a custom amount

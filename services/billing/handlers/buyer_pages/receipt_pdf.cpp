@@ -45,23 +45,23 @@ std::string spell_out_amount(const site::page_translator& tr, const money& amoun
     const auto major_units = amount.currency == currency::stars ? amount.parts : amount.parts / 100;
     const bool is_feminine = amount.currency == currency::uah || amount.currency == currency::stars;
     const auto digits = std::to_string(amount.parts % 100 + 100).substr(1);
-    const texts::values with{
+    const texts::values values{
         {"words", spell_out_number(major_units, tr.language(), is_feminine)}, {"cents", digits}};
     switch (amount.currency) {
     case currency::rub:
         return tr.plural(
-            msg("{words} ruble {cents} kopecks"), msg("{words} rubles {cents} kopecks"), major_units, with);
+            msg("{words} ruble {cents} kopecks"), msg("{words} rubles {cents} kopecks"), major_units, values);
     case currency::uah:
         return tr.plural(msg("{words} hryvnia {cents} kopiykas"), msg("{words} hryvnias {cents} kopiykas"),
-            major_units, with);
+            major_units, values);
     case currency::usd:
         return tr.plural(
-            msg("{words} dollar {cents} cents"), msg("{words} dollars {cents} cents"), major_units, with);
+            msg("{words} dollar {cents} cents"), msg("{words} dollars {cents} cents"), major_units, values);
     case currency::eur:
         return tr.plural(
-            msg("{words} euro {cents} cents"), msg("{words} euros {cents} cents"), major_units, with);
+            msg("{words} euro {cents} cents"), msg("{words} euros {cents} cents"), major_units, values);
     case currency::stars:
-        return tr.plural(msg("{words} Telegram Star"), msg("{words} Telegram Stars"), major_units, with);
+        return tr.plural(msg("{words} Telegram Star"), msg("{words} Telegram Stars"), major_units, values);
     case currency::usdt:
     case currency::ton:
         break;

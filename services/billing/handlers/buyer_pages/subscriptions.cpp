@@ -20,7 +20,7 @@ namespace {
 
 using texts::msg;
 
-// Any of the subscription's orders leads to it. Throws `request_error` (not_found).
+// `order_id` may be any of the subscription's orders. Throws `request_error` (not_found).
 subscription load_own_subscription(db::transaction& tx, const visitor& viewer, const base::uuid& order_id)
 {
     const auto id = load_own_order(tx, viewer, order_id).subscription_id;
@@ -56,7 +56,7 @@ nlohmann::json method_change_json(
         {"day", tr.format_day(subscription.renews_at)}};
     for (const auto& provider : offer.providers)
         out["providers"].push_back(
-            {{"provider", base::name_of(provider)}, {"how", payment_method_label(tr, provider)}});
+            {{"provider", base::name_of(provider)}, {"method_label", payment_method_label(tr, provider)}});
     return out;
 }
 
@@ -92,7 +92,7 @@ async::task<http::response> subscription_page(
     co_return to_response(ctx.pages.render_content("subscription", data, reader_of(viewer)));
 }
 
-// A crash after COMMIT leaves an unpaid order, which the same form finds again and the automatic charge otherwise pays.
+// A crash after COMMIT leaves an unpaid order. A resent form finds it again; otherwise the automatic charge pays it.
 async::task<http::response> handle_change_payment_method(
     const context& ctx, http::request& request, const visitor& viewer)
 {

@@ -35,14 +35,14 @@ std::string waitlist_position_text(const site::page_translator& tr, const waitli
 // Why the person has no offer yet.
 std::string wait_reason_text(const site::page_translator& tr, const waitlist_entry& entry)
 {
-    const auto free = entry.seats_left.value_or(entry.quantity);
-    const texts::values entries{{"quantity", tr.number(entry.quantity)}};
-    if (free == 0)
+    const auto seats_left = entry.seats_left.value_or(entry.quantity);
+    const texts::values values{{"quantity", tr.number(entry.quantity)}};
+    if (seats_left == 0)
         return entry.quantity == 1
                    ? tr.text(msg("No seats are available right now."))
-                   : tr.text(msg("No seats are available right now. You requested {quantity}."), entries);
+                   : tr.text(msg("No seats are available right now. You requested {quantity}."), values);
     return tr.plural(msg("{n} seat is available. You requested {quantity}."),
-        msg("{n} seats are available. You requested {quantity}."), free, entries);
+        msg("{n} seats are available. You requested {quantity}."), seats_left, values);
 }
 
 // Only a product on sale with limited seats has a waitlist. People on it also see it while sales are paused.
@@ -188,17 +188,17 @@ nlohmann::json waitlist_form_json(
     const site::page_translator& tr, const waitlist_input& form_values, const waitlist_status& status)
 {
     nlohmann::json out{{"path", path_of_waitlist(form_values.product_id)}, {"from", form_values.tracking_tag},
-        {"is_owned", status.max_quantity == 0}, {"can_wait", status.free_pieces < status.max_quantity},
-        {"has_choice", status.max_quantity > 1}, {"has_free", status.free_pieces > 0}};
+        {"is_owned", status.max_quantity == 0}, {"can_wait", status.free_seats < status.max_quantity},
+        {"has_choice", status.max_quantity > 1}, {"has_free", status.free_seats > 0}};
     if (status.people > 0)
         out["people"] = tr.plural(
             msg("{n} person is on the waitlist."), msg("{n} people are on the waitlist."), status.people);
     if (status.entry && !status.entry->order_id) {
-        out["turn"] = waitlist_position_text(tr, *status.entry);
-        out["delay"] = wait_reason_text(tr, *status.entry);
+        out["position_text"] = waitlist_position_text(tr, *status.entry);
+        out["wait_reason"] = wait_reason_text(tr, *status.entry);
     }
     const auto chosen_quantity = status.entry ? status.entry->quantity : form_values.quantity;
-    for (int n = status.free_pieces + 1; n <= status.max_quantity; ++n)
+    for (int n = status.free_seats + 1; n <= status.max_quantity; ++n)
         out["quantities"].push_back({{"n", n}, {"chosen", n == chosen_quantity}});
     return out;
 }
@@ -211,15 +211,15 @@ nlohmann::json waitlist_entries_json(
         if (!entry.order_id) // an offer is listed among the purchases
             out.push_back({{"path", path_of_waitlist(entry.product_id)},
                 {"title", title_with_quantity(entry.title, entry.quantity)},
-                {"turn", waitlist_position_text(tr, entry)}});
+                {"position_text", waitlist_position_text(tr, entry)}});
     return out;
 }
 
 void add_waitlist_offer(
     nlohmann::json& data, const site::page_translator& tr, const order& order, bool is_untouched)
 {
-    data["offer_of_line"] = {
-        {"line_path", path_of_waitlist(order.product_id)}, {"is_free", order.total.parts == 0}};
+    data["waitlist_offer"] = {
+        {"waitlist_path", path_of_waitlist(order.product_id)}, {"is_free", order.total.parts == 0}};
     if (is_untouched) {
         data["heading"] = tr.text(msg("A seat is available for you"));
         data["sentence"] = tr.plural(msg("{n} seat is reserved for you until {by}."),

@@ -13,12 +13,12 @@
 
 namespace coursegate::billing {
 
-// The page takes ?quantity= and ?from=, and its form the fields of these names. No parameter joins the waitlist:
+// The page takes ?quantity= and ?from=, and its form the fields of these names. A GET never joins the waitlist:
 // waitlist.js sends the form if this browser has pressed the button before signing in.
 std::vector<site::inner_route> waitlist_routes(const context& ctx);
 
-// The data of join_waitlist.part.html, with `turn` and `delay` for a person on the waitlist. Its page loads
-// waitlist.js.
+// The data of join_waitlist.part.html, with `position_text` and `wait_reason` for a person on the waitlist. Its page
+// loads waitlist.js.
 nlohmann::json waitlist_form_json(
     const site::page_translator& tr, const waitlist_input& form_values, const waitlist_status& status);
 

@@ -18,6 +18,7 @@
 namespace coursegate::billing {
 namespace {
 
+// The width, the height and the largest size in bytes of each stored image.
 constexpr site::image_field landing_images[]{
     {"cover", {1280, 720, 120 * 1024}}, {"face", {256, 256, 20 * 1024}}};
 
@@ -43,7 +44,7 @@ async::task<void> save_landing_page(const context& ctx, const visitor& viewer, c
 {
     co_await ctx.db.snapshot([&](db::transaction& tx) {
         load_landing_product(tx, viewer, id);
-    });                                         // nothing is decoded for somebody else's product
+    });                                         // checks the permission before any image is decoded
     std::map<std::string, std::string> uploads; // by kind; empty: remove it
     for (const auto& field : landing_images) {
         const std::string name = field.name;
@@ -67,16 +68,17 @@ async::task<void> save_landing_page(const context& ctx, const visitor& viewer, c
 async::task<http::response> render_landing_editor(const context& ctx, const visitor& viewer, base::uuid id,
     std::optional<landing_texts> submitted, site::form_error error)
 {
-    landing_content story;
+    landing_content landing;
     const auto product = co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto out = load_landing_product(tx, viewer, id);
-        story = load_landing_content(tx, id);
+        landing = load_landing_content(tx, id);
         return out;
     });
     const shop_translator tr(ctx.pages, viewer);
-    const auto shown_texts = submitted.value_or(story.texts);
+    const auto shown_texts = submitted.value_or(landing.texts);
     nlohmann::json data{{"title", product.title}, {"product_path", path_of_product_editor(id)},
-        {"public_path", path_of_product(id)}, {"story", landing_page_json(tr, story, "")}};
+        {"public_path", path_of_product(id)},
+        {"landing", landing_page_json(tr, landing, /*course_cover=*/"")}};
     data["typed"] = {{"trailer", shown_texts.trailer}, {"teacher", shown_texts.teacher},
         {"teacher_bio", shown_texts.teacher_bio}, {"questions", shown_texts.questions}};
     add_form_error(data, error, {"cover", "face", "trailer", "teacher", "teacher_bio", "questions"});

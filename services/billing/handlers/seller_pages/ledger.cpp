@@ -21,7 +21,7 @@ namespace {
 using texts::msg;
 
 constexpr int entries_per_page = 100;
-constexpr int csv_rows_per_chunk = 1000; // rows per chunk of the CSV file
+constexpr int csv_rows_per_chunk = 1000;
 
 constexpr auto account_names = std::to_array<std::pair<ledger_account, std::string_view>>({
     {ledger_account::sales, msg("Revenue")},
@@ -31,7 +31,7 @@ constexpr auto account_names = std::to_array<std::pair<ledger_account, std::stri
     {ledger_account::disputes, msg("Chargebacks")},
 });
 
-// "payment/<id>/received"
+// By the last part of a transaction key such as "payment/<id>/received".
 constexpr auto transaction_labels = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"/received", msg("paid")},
     {"/charged", msg("provider fee")},
@@ -43,8 +43,8 @@ constexpr auto transaction_labels = std::to_array<std::pair<std::string_view, st
 
 std::string transaction_label(const shop_translator& tr, std::string_view transaction_key)
 {
-    for (const auto& [end, name] : transaction_labels)
-        if (transaction_key.ends_with(end))
+    for (const auto& [suffix, name] : transaction_labels)
+        if (transaction_key.ends_with(suffix))
             return tr.text(name);
     return std::string(transaction_key);
 }
@@ -67,9 +67,9 @@ std::string format_csv_amount(const money& amount, const shop_translator& tr)
 }
 
 base::time_point parse_day_boundary(
-    const std::string& day, const char* field, bool is_end, const site::reader& seen_by)
+    const std::string& day, const char* field, bool is_end, const site::reader& page_reader)
 {
-    const auto span = site::parse_day_range(day, seen_by);
+    const auto span = site::parse_day_range(day, page_reader);
     if (!span)
         throw site::invalid(field, "Enter a date such as 2026-01-31.");
     return is_end ? span->to : span->from;
@@ -83,7 +83,7 @@ struct ledger_query
     std::optional<std::int64_t> before_id{};
 };
 
-ledger_query parse_ledger_query(const http::request& request, const site::reader& seen_by)
+ledger_query parse_ledger_query(const http::request& request, const site::reader& page_reader)
 {
     site::query_reader query(request);
     ledger_query out;
@@ -103,9 +103,9 @@ ledger_query parse_ledger_query(const http::request& request, const site::reader
     if (const auto id = keep("order"))
         out.filter.order_id = site::validate_uuid(*id, "order");
     if (const auto day = keep("from"))
-        out.filter.from = parse_day_boundary(*day, "from", false, seen_by);
+        out.filter.from = parse_day_boundary(*day, "from", /*is_end=*/false, page_reader);
     if (const auto day = keep("to"))
-        out.filter.to = parse_day_boundary(*day, "to", true, seen_by);
+        out.filter.to = parse_day_boundary(*day, "to", /*is_end=*/true, page_reader);
     if (const auto date_basis = keep("dated")) {
         if (*date_basis != "payment")
             throw site::invalid("dated", "The value must be payment.");
@@ -121,7 +121,7 @@ ledger_query parse_ledger_query(const http::request& request, const site::reader
 async::task<http::response> ledger_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     const shop_translator tr(ctx.pages, viewer);
-    auto params = parse_ledger_query(request, tr.seen_by);
+    auto params = parse_ledger_query(request, tr.page_reader);
     managed_shops shops;
     std::vector<money> totals;
     auto rows = co_await ctx.db.snapshot([&](db::transaction& tx) {
@@ -144,7 +144,7 @@ async::task<http::response> ledger_page(const context& ctx, http::request& reque
         data["totals"].push_back(tr.money_text(with_display_sign(m, account)));
     for (const auto& row : rows) {
         nlohmann::json entry{{"when", tr.format_time(row.at)}, {"when_exactly", base::to_iso8601(row.at)},
-            {"what", with_test_suffix(tr, transaction_label(tr, row.transaction_key), row.is_test)},
+            {"action_label", with_test_suffix(tr, transaction_label(tr, row.transaction_key), row.is_test)},
             {"number", row.order_number}, {"path", path_of_order(row.order_id)}, {"title", row.title},
             {"total", tr.money_text(with_display_sign(row.amount, account))}};
         for (const auto& [key, name] : account_names)
@@ -163,7 +163,7 @@ async::task<http::response> export_ledger_csv(
     const context& ctx, http::request& request, const visitor& viewer)
 {
     const shop_translator tr(ctx.pages, viewer);
-    auto params = std::make_shared<ledger_query>(parse_ledger_query(request, tr.seen_by));
+    auto params = std::make_shared<ledger_query>(parse_ledger_query(request, tr.page_reader));
     const auto shops = co_await ctx.db.snapshot(
         [&](db::transaction& tx) { return load_managed_shops(tx, viewer, params->seller); });
     if (shops.empty())
@@ -187,7 +187,7 @@ async::task<http::response> export_ledger_csv(
             const auto amount = format_csv_amount(
                 {is_inflow ? row.amount.parts : -row.amount.parts, row.amount.currency}, tr);
             out.rows += csv.format_row(
-                {site::format_date_time(row.at, tr.seen_by), std::to_string(row.order_number), row.title,
+                {site::format_date_time(row.at, tr.page_reader), std::to_string(row.order_number), row.title,
                     row.email, with_test_suffix(tr, transaction_label(tr, row.transaction_key), row.is_test),
                     row.provider ? tr.provider_label(*row.provider) : std::string(),
                     is_inflow ? amount : std::string(), is_inflow ? std::string() : amount,

@@ -91,7 +91,7 @@ async::task<http::response> handle_refund_order(
                 msg("Part of this order was refunded after you opened this page. Review the order again."));
         refund_items_as_staff(tx, by, order.order_id, 1, decision.reason);
     };
-    const refund_fields form_values{amount, reason, returned ? order_form::piece : order_form::refund};
+    const refund_fields form_values{amount, reason, returned ? order_form::item_refund : order_form::refund};
     co_return co_await apply_order_action(ctx, request, viewer, call, change, form_values);
 }
 
@@ -120,20 +120,21 @@ async::task<http::response> handle_refund_decision(
 async::task<http::response> handle_cancel_order(
     const context& ctx, http::request& request, const visitor& viewer)
 {
-    auto f = site::submitted_form(request);
-    const auto call = site::form_idempotency_key(viewer, request, f);
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto call = site::form_idempotency_key(viewer, request, form);
+    form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const order_change change = [&](db::transaction& tx, const order& order) {
-        if (const auto now = load_order_for_update(tx, order.order_id);
-            now.state == order_state::open && amount_due(tx, now) != now.total) // cancelling causes a refund
+        if (const auto locked = load_order_for_update(tx, order.order_id);
+            locked.state == order_state::open &&
+            amount_due(tx, locked) != locked.total) // cancelling causes a refund
             require_shop_permission(viewer, find_seller(tx, order.seller_id).value(), right::refunds);
         cancel_order(tx, by, order.order_id);
     };
     co_return co_await apply_order_action(ctx, request, viewer, call, change, empty_refund_fields);
 }
 
-// A bank transfer has arrived. With an empty "payment", it is the rest of a short one.
+// A bank transfer has arrived. An empty "payment" means the remainder after a transfer that was too small.
 async::task<http::response> handle_confirm_bank_transfer(
     const context& ctx, http::request& request, const visitor& viewer)
 {
@@ -211,9 +212,9 @@ async::task<http::response> handle_dispute(const context& ctx, http::request& re
 async::task<http::response> handle_cancel_subscription(
     const context& ctx, http::request& request, const visitor& viewer)
 {
-    auto f = site::submitted_form(request);
-    const auto call = site::form_idempotency_key(viewer, request, f);
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto call = site::form_idempotency_key(viewer, request, form);
+    form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const order_change change = [&](db::transaction& tx, const order& order) {
         cancel_subscription_as_seller(tx, by, order.subscription_id.value_or(order.order_id));

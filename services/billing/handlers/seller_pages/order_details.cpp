@@ -45,14 +45,14 @@ struct order_details
     std::vector<duplicate_purchase> duplicates;
     std::vector<final_receipt> prepayments;
     std::vector<fiscal_receipt> missing_receipts;
-    std::optional<subscription> subscribed; // that the order belongs to
+    std::optional<subscription> subscribed; // the order's subscription
     int dependent_videos = 0;
     bool is_refund_offered = false;
     bool is_buyer_deleted = false;
     std::optional<missing_enrollment> to_enrol;
-    bool is_self_employed = false; // the seller
-    bool may_refund = false;       // this and the next: the visitor's permissions
-    bool may_give = false;
+    bool is_self_employed = false; // describes the seller
+    bool may_refund = false;       // the visitor may issue refunds
+    bool may_give = false;         // the visitor may grant free access
     site::contact_links links;
 
     // What is neither refunded nor disputed; 0 for a payment that has not succeeded.
@@ -151,7 +151,7 @@ struct order_presenter : shop_translator
         std::ranges::stable_sort(all, {}, &std::pair<base::time_point, std::string>::first);
         auto out = nlohmann::json::array();
         for (const auto& [time, description] : all)
-            out.push_back({{"when", format_time(time)}, {"what", description}});
+            out.push_back({{"when", format_time(time)}, {"description", description}});
         return out;
     }
 
@@ -162,12 +162,12 @@ struct order_presenter : shop_translator
             return {};
         const bool is_due = status.due && status.due->parts > 0;
         const auto amount = is_due ? *status.due : status.left;
-        return {{"why", status.reason}, {"is_due", is_due}, {"is_late", status.due && !is_due},
+        return {{"reason", status.reason}, {"is_due", is_due}, {"is_late", status.due && !is_due},
             {"sum", amount.parts > 0 ? money_text(amount) : std::string()},
             {"parts", std::to_string(amount.parts)}};
     }
 
-    // Open bank transfers, or else the rest of a short one: only the seller can see their money arrive.
+    // The bank transfers for the seller to confirm: the open ones, or else the remainder after one that was too small.
     nlohmann::json pending_transfers_json(const order_details& details) const
     {
         auto out = nlohmann::json::array();
@@ -184,7 +184,7 @@ struct order_presenter : shop_translator
         }
         if (out.empty() && has_arrived && details.order.state == order_state::open &&
             details.missing.parts > 0)
-            add("", details.missing);
+            add(/*payment_id=*/"", details.missing);
         return out;
     }
 
@@ -304,12 +304,12 @@ struct order_presenter : shop_translator
         data["is_in_stars"] = is_in_stars;
         if (const int quantity = details.order.quantity - details.order.returned;
             is_paid && quantity > 1 && !is_in_stars)
-            data["piece"] = {{"seen", details.order.returned}, {"of", quantity},
+            data["item_refund"] = {{"returned_count", details.order.returned}, {"of", quantity},
                 {"share", all.parts > 0 ? money_text(prorate_amount(all, 1, quantity)) : std::string()},
-                {"was_sent", form_values.form == order_form::piece},
-                {"why", form_values.form == order_form::piece ? form_values.reason : std::string()}};
+                {"was_sent", form_values.form == order_form::item_refund},
+                {"reason", form_values.form == order_form::item_refund ? form_values.reason : std::string()}};
         if (all.parts > 0 && !details.duplicates.empty())
-            data["twice"] = {{"first", std::to_string(details.duplicates.front().first_number)},
+            data["duplicate_purchase"] = {{"first", std::to_string(details.duplicates.front().first_number)},
                 {"amount", format_plain_amount(all)}, {"total", money_text(all)}};
         data["reason"] = form_values.form == order_form::refund ? form_values.reason : std::string();
         data["refund_was_sent"] = form_values.form == order_form::refund;
@@ -357,7 +357,7 @@ async::task<http::response> render_order_page(const context& ctx, const visitor&
     nlohmann::json data{{"error", error}, {"path", path_of_order(order_id)},
         {"number", std::to_string(order.number)},
         {"state_label", with_test_suffix(presenter, presenter.text(order_state_label(order)), order.is_test)},
-        {"is_pending", order.state == order_state::open}, {"has_left", details.is_buyer_deleted},
+        {"is_pending", order.state == order_state::open}, {"is_buyer_deleted", details.is_buyer_deleted},
         {"order_title", title_with_quantity(order.title, order.quantity)},
         {"source", order.tracking_tag.empty() ? nullptr : order_source_json(presenter, details.source)},
         {"is_test", order.is_test}, {"returned", format_refunded_items(presenter, order)},
@@ -382,7 +382,7 @@ async::task<http::response> render_order_page(const context& ctx, const visitor&
     if (order.state != order_state::refunded)
         data["unlock_description"] = unlock_mode_text(presenter, order.unlock_mode);
     if (details.to_enrol)
-        data["to_enrol"] = presenter.text(
+        data["missing_enrollment"] = presenter.text(
             details.to_enrol->has_stepik
                 ? msg("The buyer is not enrolled on Stepik yet. Videos stay locked until they enroll.")
                 : msg("The buyer has not linked a Stepik account or enrolled yet. Videos stay locked until they "
@@ -398,7 +398,7 @@ async::task<http::response> render_order_page(const context& ctx, const visitor&
     if (details.request.state == refund_request_state::declined)
         data["declined"] = details.request.answer;
     data["timeline"] = presenter.timeline_json(details);
-    data["awaited"] = presenter.pending_transfers_json(details);
+    data["pending_transfers"] = presenter.pending_transfers_json(details);
     data["stuck"] = presenter.stuck_refunds_json(details);
     data["disputes"] = presenter.disputes_json(details);
     data["may_cancel"] = order.state == order_state::open && !order.is_renewal() &&
@@ -422,7 +422,7 @@ async::task<http::response> order_page(const context& ctx, http::request& reques
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
     const refund_fields empty_form;
-    co_return co_await render_order_page(ctx, viewer, id, "", empty_form);
+    co_return co_await render_order_page(ctx, viewer, id, /*error=*/"", empty_form);
 }
 
 } // namespace coursegate::billing

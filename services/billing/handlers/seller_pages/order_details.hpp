@@ -19,7 +19,7 @@ enum class order_form
 {
     other,
     refund,
-    piece, // the refund of some of the order's items
+    item_refund, // the refund of some of the order's items
     dispute,
 };
 

@@ -28,8 +28,8 @@ inline constexpr std::array all_currencies{currency::rub, currency::uah, currenc
     currency::usdt, currency::ton, currency::stars};
 
 std::string path_of_order(const base::uuid& order_id);
-std::string path_of_provider(provider_kind provider);             // the form of its account
-std::string path_of_product_editor(const base::uuid& product_id); // the product's edit page
+std::string path_of_provider(provider_kind provider); // the form of its account
+std::string path_of_product_editor(const base::uuid& product_id);
 
 struct shop_translator : site::page_translator
 {
@@ -55,8 +55,8 @@ struct managed_shops
     // "/admin/sales/codes", with ?seller= if the visitor runs several shops.
     std::string shop_page_path(std::string_view page) const;
 };
-// `requested`: the `seller` parameter of the query or form; nothing: the first shop. Throws `request_error`: not_found for
-// a shop that the visitor does not run, forbidden if the visitor lacks the route's permission there.
+// `seller_param`: the `seller` parameter of the query or form; nothing: the first shop. Throws `request_error`:
+// not_found for a shop that the visitor does not run, forbidden if the visitor lacks the route's permission there.
 managed_shops load_managed_shops(
     db::transaction& tx, const visitor& viewer, const std::optional<std::string>& seller_param);
 

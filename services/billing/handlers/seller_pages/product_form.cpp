@@ -46,7 +46,7 @@ constexpr auto term_labels = std::to_array<std::pair<term, std::string_view>>({
 struct product_fields
 {
     std::string title, description, term = "forever", days, until, capacity, shares_capacity_with;
-    std::string opening{}; // empty: the form did not ask
+    std::string unlock_mode_name{}; // empty if the form did not ask for it
     std::map<currency, std::string> prices{};
     std::set<std::string> content_keys{}; // "247644.0.17": course, module, lesson; "247644.0.0.<item>"
 };
@@ -80,22 +80,22 @@ product_fields read_product_fields(site::form& form)
     for (const auto c : all_currencies)
         if (auto price = form.text_or(("price-" + std::string(to_string(c))).c_str(), ""); !price.empty())
             out.prices[c] = std::move(price);
-    out.opening = form.text_or("opening", "");
+    out.unlock_mode_name = form.text_or("opening", "");
     const auto content_keys = form.checked_boxes("content-");
     out.content_keys = {content_keys.begin(), content_keys.end()};
     return out;
 }
 
-product_fields to_form_fields(const product& product, const site::reader& seen_by)
+product_fields to_form_fields(const product& product, const site::reader& page_reader)
 {
     product_fields out;
     out.title = product.title;
     out.description = product.description;
     out.term = base::name_of(product.term);
-    out.opening = requires_passed_lessons(product.unlock_mode) ? "on_progress" : "immediate";
+    out.unlock_mode_name = requires_passed_lessons(product.unlock_mode) ? "on_progress" : "immediate";
     out.days = product.days == 0 ? "" : std::to_string(product.days);
     if (product.until)
-        out.until = site::format_iso_date(texts::within_last_day(*product.until), seen_by);
+        out.until = site::format_iso_date(texts::within_last_day(*product.until), page_reader);
     out.capacity = product.capacity ? std::to_string(*product.capacity) : "";
     out.shares_capacity_with =
         product.shares_capacity_with ? base::to_string(*product.shares_capacity_with) : "";
@@ -116,7 +116,8 @@ std::optional<int> parse_capacity(const std::string& text)
 }
 
 // Returns `product` updated with the entered fields.
-product parse_product_fields(product product, const product_fields& form_values, const site::reader& seen_by)
+product parse_product_fields(
+    product product, const product_fields& form_values, const site::reader& page_reader)
 {
     product.title = form_values.title;
     product.description = form_values.description;
@@ -125,7 +126,7 @@ product parse_product_fields(product product, const product_fields& form_values,
     if (product.term == term::days && !form_values.days.empty())
         product.days = static_cast<int>(site::validate_number(form_values.days, "days", 0, 100'000));
     product.until.reset();
-    if (const auto day = site::parse_day_range(form_values.until, seen_by);
+    if (const auto day = site::parse_day_range(form_values.until, page_reader);
         day && product.term == term::until)
         product.until = day->to;
     product.capacity = parse_capacity(form_values.capacity);
@@ -136,15 +137,16 @@ product parse_product_fields(product product, const product_fields& form_values,
     product.prices.clear();
     for (const auto& [c, text] : form_values.prices) {
         const auto price = site::parse_money_input(text, c, "prices");
-        // A draft shows its prices before it is put on sale. What is on sale would sell at once.
+        // An ambiguous price is accepted in a draft, where the seller can review it. On sale, it would apply at once.
         if (price.is_guessed && product.state == product_state::on_sale)
             throw validation_error("prices", msg("Did you mean {amount} by “{typed}”? If so, enter {plain}."),
-                {{"typed", text}, {"amount", format_money(price.amount, seen_by.language)},
+                {{"typed", text}, {"amount", format_money(price.amount, page_reader.language)},
                     {"plain", shop_translator::format_plain_amount(price.amount)}});
         product.prices.push_back(price.amount);
     }
-    product.unlock_mode = form_values.opening.empty() ? unlock_mode::no_videos
-                                                      : validate_unlock_mode(form_values.opening, "opening");
+    product.unlock_mode = form_values.unlock_mode_name.empty()
+                              ? unlock_mode::no_videos
+                              : validate_unlock_mode(form_values.unlock_mode_name, "opening");
     product.contents.clear();
     for (const auto& key : form_values.content_keys)
         product.contents.push_back(parse_content_key(key));
@@ -199,7 +201,7 @@ std::optional<product_fields> prefill_product(
     for (const auto& item : list_sellable_items(tx, {course.course_id}))
         if (item.item_id == item_id) {
             out.title = item.title;
-            out.content_keys.insert(content_key({item.course_id, 0, 0, item.item_id}));
+            out.content_keys.insert(content_key({.course_id = item.course_id, .item_id = item.item_id}));
             return out;
         }
     return std::nullopt;
@@ -231,7 +233,7 @@ nlohmann::json content_checkboxes_json(const product_form& form, const product_f
         nlohmann::json course_json{{"key", content_key({course.course_id})}, {"course_title", course.title},
             {"ticked", is_checked({course.course_id})}};
         course_json["modules"] = nlohmann::json::array();
-        bool any = false;
+        bool has_checked_part = false;
         for (const auto& course_module : form.outlines.at(course.course_id)) {
             const content whole_module{course.course_id, course_module.module_id};
             nlohmann::json module{{"key", content_key(whole_module)}, {"module_title", course_module.title},
@@ -239,23 +241,23 @@ nlohmann::json content_checkboxes_json(const product_form& form, const product_f
             module["lessons"] = nlohmann::json::array();
             bool is_open = false;
             for (const auto& lesson : course_module.lessons) {
-                const content entry{course.course_id, 0, lesson.lesson_id};
+                const content entry{.course_id = course.course_id, .lesson_id = lesson.lesson_id};
                 module["lessons"].push_back({{"key", content_key(entry)}, {"lesson_title", lesson.title},
                     {"ticked", is_checked(entry)}});
                 is_open = is_open || is_checked(entry);
             }
             module["is_open"] = is_open;
-            any = any || is_open || module["ticked"].get<bool>();
+            has_checked_part = has_checked_part || is_open || module["ticked"].get<bool>();
             course_json["modules"].push_back(std::move(module));
         }
         course_json["goods"] = nlohmann::json::array();
         for (const auto& item : form.goods)
             if (item.course_id == course.course_id) {
-                const content entry{item.course_id, 0, 0, item.item_id};
+                const content entry{.course_id = item.course_id, .item_id = item.item_id};
                 course_json["goods"].push_back(
                     {{"key", content_key(entry)}, {"what", item.title}, {"ticked", is_checked(entry)}});
             }
-        course_json["is_open"] = any;
+        course_json["is_open"] = has_checked_part;
         course_json["has_modules"] = !course_json["modules"].empty();
         out.push_back(std::move(course_json));
     }
@@ -264,11 +266,11 @@ nlohmann::json content_checkboxes_json(const product_form& form, const product_f
 
 bool has_only_per_unit_items(const product_form& form, const product_fields& form_values)
 {
-    const auto quantity = std::ranges::count_if(form.goods, [&](const sellable_item& g) {
-        return g.is_by_piece &&
-               form_values.content_keys.contains(content_key({g.course_id, 0, 0, g.item_id}));
+    const auto per_unit_count = std::ranges::count_if(form.goods, [&](const sellable_item& item) {
+        return item.is_sold_per_unit && form_values.content_keys.contains(content_key(
+                                            {.course_id = item.course_id, .item_id = item.item_id}));
     });
-    return quantity > 0 && quantity == std::ssize(form_values.content_keys);
+    return per_unit_count > 0 && per_unit_count == std::ssize(form_values.content_keys);
 }
 
 // Shows the currencies that have a price or, if none has, the shop's usual currency.
@@ -301,7 +303,7 @@ void add_capacity_fields(nlohmann::json& data, const shop_translator& tr, const 
     const product_fields& form_values)
 {
     data["level"] = format_stock_level(tr, form.stock);
-    data["shows_ranks"] = !form_values.capacity.empty() || !form_values.shares_capacity_with.empty();
+    data["shows_capacity"] = !form_values.capacity.empty() || !form_values.shares_capacity_with.empty();
     data["can_share"] = !form.with_capacity.empty();
     for (const auto& product : form.with_capacity) {
         const auto id = base::to_string(product.product_id);
@@ -343,7 +345,7 @@ async::task<http::response> render_product_form(const context& ctx, const visito
     if (submitted)
         form_values = *submitted;
     else if (view.saved)
-        form_values = to_form_fields(*view.saved, tr.seen_by);
+        form_values = to_form_fields(*view.saved, tr.page_reader);
     else if (view.courses.size() == 1) {
         const auto& only_course = view.courses.front();
         form_values.title = only_course.title;
@@ -359,11 +361,11 @@ async::task<http::response> render_product_form(const context& ctx, const visito
     add_form_error(data, error,
         {"title", "contents", "prices", "days", "until", "description", "unlock_mode", "capacity",
             "shares_capacity_with"});
-    data["can_pass"] = std::ranges::any_of(view.shops.current().courses,
+    data["has_paywalled_course"] = std::ranges::any_of(view.shops.current().courses,
         [](const sold_course& course) { return course.purchase_required_since.has_value(); });
     for (const auto o : {unlock_mode::immediate, unlock_mode::on_progress})
-        data["openings"].push_back({{"value", base::name_of(o)}, {"text", unlock_mode_text(tr, o)},
-            {"chosen", (form_values.opening == "on_progress") == requires_passed_lessons(o)}});
+        data["unlock_modes"].push_back({{"value", base::name_of(o)}, {"text", unlock_mode_text(tr, o)},
+            {"chosen", (form_values.unlock_mode_name == "on_progress") == requires_passed_lessons(o)}});
     data["heading"] = view.saved ? view.saved->title : tr.text(msg("New product"));
     if (view.saved) {
         data["link"] = ctx.site_url + path_of_product(product_id);
@@ -375,7 +377,7 @@ async::task<http::response> render_product_form(const context& ctx, const visito
         data["saved"]["may_renew"] = is_renewable_term(view.saved->term);
         data["saved"]["unlock_description"] = unlock_mode_text(tr, view.saved->unlock_mode);
         for (const auto& m : view.saved->prices)
-            data["saved"]["understood"].push_back(tr.money_text(m));
+            data["saved"]["parsed_prices"].push_back(tr.money_text(m));
         data["warnings"] = price_limit_warnings(tr, view.accounts, *view.saved);
     }
     for (const auto& [t, name] : term_labels)
@@ -452,7 +454,7 @@ async::task<http::response> save_product_form(
     const bool sells_at_once = form.text_if_sent("sell").has_value();
     form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
-    const auto seen_by = site::reader_of(viewer);
+    const auto page_reader = site::reader_of(viewer);
     const auto error =
         co_await site::catch_form_error(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
             auto item = find_product(tx, id).value_or(product{});
@@ -461,7 +463,7 @@ async::task<http::response> save_product_form(
             item.seller_id = shops.current().seller_id;
             if (sells_at_once)
                 item.state = product_state::on_sale;
-            item = parse_product_fields(std::move(item), form_values, seen_by);
+            item = parse_product_fields(std::move(item), form_values, page_reader);
             add_courses_to_shop(tx, by, viewer, shops, item);
             authorize_and_save_product(tx, by, viewer, item);
         }));

@@ -40,15 +40,15 @@ nlohmann::json free_lesson_checkboxes(const sold_course& course, const std::vect
     auto out = nlohmann::json::array();
     for (const auto& course_module : outline) {
         nlohmann::json module{{"module_title", course_module.title}, {"lessons", nlohmann::json::array()}};
-        bool any = false;
+        bool has_free_lesson = false;
         for (const auto& lesson : course_module.lessons) {
             const bool is_free =
                 std::ranges::find(course.free_lessons, lesson.lesson_id) != course.free_lessons.end();
             module["lessons"].push_back(
                 {{"lesson_id", lesson.lesson_id}, {"lesson_title", lesson.title}, {"ticked", is_free}});
-            any = any || is_free;
+            has_free_lesson = has_free_lesson || is_free;
         }
-        module["is_open"] = any;
+        module["is_open"] = has_free_lesson;
         out.push_back(std::move(module));
     }
     return out;
@@ -73,7 +73,7 @@ async::task<http::response> products_page(const context& ctx, http::request& req
     query.reject_unread_fields();
     managed_shops shops;
     std::vector<content_view> parts;
-    std::vector<base::uuid> awaited;
+    std::vector<base::uuid> with_waitlist;
     std::map<std::int64_t, std::vector<outlined_module>> outlines; // of paywalled courses
     std::map<base::uuid, std::optional<stock_level>> levels;       // by product
     const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
@@ -88,7 +88,7 @@ async::task<http::response> products_page(const context& ctx, http::request& req
         for (const auto& p : out)
             ids.push_back(p.product_id);
         parts = load_product_contents(tx, ids);
-        awaited = products_with_waitlist(tx, shops.current().seller_id);
+        with_waitlist = products_with_waitlist(tx, shops.current().seller_id);
         for (const auto& p : out)
             if (p.seats_left)
                 levels[p.product_id] = stock_level_of(tx, p.product_id);
@@ -115,7 +115,7 @@ async::task<http::response> products_page(const context& ctx, http::request& req
                 {"level", format_stock_level(tr, levels[product.product_id])},
                 {"size", product_parts.empty() ? std::string()
                                                : format_content_summary(tr, product_parts, product.title)},
-                {"is_awaited", std::ranges::count(awaited, product.product_id) > 0},
+                {"has_waitlist", std::ranges::count(with_waitlist, product.product_id) > 0},
                 {"waiting_path", path_of_product_editor(product.product_id) + "/waitlist"},
                 {"is_on_sale", product.state == product_state::on_sale}});
     }

@@ -31,7 +31,7 @@ struct promo_code_fields
 BOOST_DESCRIBE_STRUCT(
     promo_code_fields, (), (code, amount_off, in, product, max_redemptions, max_per_person, until))
 
-promo_code_fields to_form_fields(const promo_code& code, const site::reader& seen_by)
+promo_code_fields to_form_fields(const promo_code& code, const site::reader& page_reader)
 {
     promo_code_fields out;
     out.code = code.code;
@@ -41,7 +41,7 @@ promo_code_fields to_form_fields(const promo_code& code, const site::reader& see
     out.product = code.product_id ? base::to_string(*code.product_id) : "";
     out.max_redemptions = code.max_redemptions ? std::to_string(*code.max_redemptions) : "";
     out.max_per_person = std::to_string(code.max_per_person);
-    out.until = code.until ? site::format_iso_date(texts::within_last_day(*code.until), seen_by) : "";
+    out.until = code.until ? site::format_iso_date(texts::within_last_day(*code.until), page_reader) : "";
     return out;
 }
 
@@ -52,7 +52,7 @@ int parse_int_or(const std::string& text, const char* field, int otherwise)
 
 // Returns `code` updated with the entered fields.
 promo_code parse_promo_code_fields(
-    promo_code code, const promo_code_fields& form_values, const site::reader& seen_by)
+    promo_code code, const promo_code_fields& form_values, const site::reader& page_reader)
 {
     code.code = form_values.code;
     code.amount_off.reset();
@@ -71,10 +71,10 @@ promo_code parse_promo_code_fields(
     if (!form_values.max_redemptions.empty())
         code.max_redemptions = parse_int_or(form_values.max_redemptions, "max_redemptions", 0);
     code.max_per_person = parse_int_or(form_values.max_per_person, "max_per_person", 1);
-    if (code.until && form_values.until == to_form_fields(code, seen_by).until)
-        return code; // the code of a live offer ends in the middle of a day
+    if (code.until && form_values.until == to_form_fields(code, page_reader).until)
+        return code; // the date is unchanged, so keep the exact time, which an offer during a stream sets
     code.until.reset();
-    if (const auto day = site::parse_day_range(form_values.until, seen_by))
+    if (const auto day = site::parse_day_range(form_values.until, page_reader))
         code.until = day->to;
     else if (!form_values.until.empty())
         throw validation_error("until", msg("This date is invalid."));
@@ -96,7 +96,7 @@ std::string format_code_usage(const shop_translator& tr, const promo_code& code)
 }
 
 async::task<http::response> render_promo_codes(const context& ctx, const visitor& viewer,
-    std::optional<std::string> seller_param, std::optional<base::uuid> changes,
+    std::optional<std::string> seller_param, std::optional<base::uuid> edited_code_id,
     std::optional<promo_code_fields> submitted, site::form_error error)
 {
     managed_shops shops;
@@ -115,11 +115,12 @@ async::task<http::response> render_promo_codes(const context& ctx, const visitor
 
     const shop_translator tr(ctx.pages, viewer);
     promo_code_fields form_values;
-    const auto changed = std::ranges::find(found, changes.value_or(base::uuid{}), &promo_code::code_id);
+    const auto edited_code =
+        std::ranges::find(found, edited_code_id.value_or(base::uuid{}), &promo_code::code_id);
     if (submitted)
         form_values = *submitted;
-    else if (changed != found.end())
-        form_values = to_form_fields(*changed, tr.seen_by);
+    else if (edited_code != found.end())
+        form_values = to_form_fields(*edited_code, tr.page_reader);
     auto data = with_navigation_tabs(site::json_of(form_values), tr, shops, "/codes");
     data["none"] = found.empty();
     data["large_codes"] = has_shop_permission(viewer, shops.current(), right::large_codes);
@@ -129,12 +130,12 @@ async::task<http::response> render_promo_codes(const context& ctx, const visitor
         error.field = "product";
     add_form_error(
         data, error, {"code", "amount_off", "product", "max_redemptions", "max_per_person", "until"});
-    data["changes"] = changed != found.end();
-    data["form_first"] = changed != found.end() || !error.empty() || found.empty();
+    data["is_editing"] = edited_code != found.end();
+    data["form_first"] = edited_code != found.end() || !error.empty() || found.empty();
     data["has_limits"] = error.field == "max_per_person" || !form_values.max_redemptions.empty() ||
                          !form_values.until.empty() || !form_values.product.empty();
     data["action"] =
-        std::string(sales_path) + "/codes/" + base::to_string(changes.value_or(base::new_uuid()));
+        std::string(sales_path) + "/codes/" + base::to_string(edited_code_id.value_or(base::new_uuid()));
     data["units"].push_back({{"value", "percent"}, {"text", "%"}, {"chosen", form_values.in == "percent"}});
     for (const auto c : all_currencies)
         data["units"].push_back({{"value", std::string(to_string(c))}, {"text", tr.currency_name(c)},
@@ -173,10 +174,10 @@ async::task<http::response> promo_codes_page(
 {
     site::query_reader query(request);
     const auto seller_param = query.text("seller");
-    const auto changes = query.text("change", site::validate_uuid);
+    const auto edited_code_id = query.text("change", site::validate_uuid);
     query.reject_unread_fields();
     const site::form_error no_error;
-    co_return co_await render_promo_codes(ctx, viewer, seller_param, changes, std::nullopt, no_error);
+    co_return co_await render_promo_codes(ctx, viewer, seller_param, edited_code_id, std::nullopt, no_error);
 }
 
 // Idempotent: a resent form saves the same values.
@@ -189,7 +190,7 @@ async::task<http::response> save_promo_code_form(
     const auto form_values = site::read_fields<promo_code_fields>(form);
     form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
-    const auto seen_by = site::reader_of(viewer);
+    const auto page_reader = site::reader_of(viewer);
     std::string path;
     const auto error =
         co_await site::catch_form_error(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
@@ -201,7 +202,7 @@ async::task<http::response> save_promo_code_form(
             code.code_id = id;
             code.seller_id = shops.current().seller_id;
             authorize_and_save_code(
-                tx, by, viewer, parse_promo_code_fields(std::move(code), form_values, seen_by));
+                tx, by, viewer, parse_promo_code_fields(std::move(code), form_values, page_reader));
             path = shops.shop_page_path("/codes");
         }));
     if (!error.empty())

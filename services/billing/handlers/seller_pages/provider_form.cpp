@@ -60,12 +60,12 @@ provider_form provider_form_of(provider_kind provider)
     static const choices receipts{{"seller", msg("I issue receipts myself")},
         {"self_employed", msg("I issue receipts in the “My Tax” app (self-employed)")},
         {"nobody", msg("Receipts are not required")}};
-    const provider_setting issued{"receipts", msg("Who issues receipts"), receipts};
+    const provider_setting receipt_issuer{"receipts", msg("Who issues receipts"), receipts};
     switch (provider) {
     case provider_kind::yookassa:
         return {
             {{"shop_id", msg("Shop ID")},
-                {"tax_system", msg("Tax system"), tax_systems, false,
+                {"tax_system", msg("Tax system"), tax_systems, /*is_multiline=*/false,
                     msg("YooKassa no longer issues receipts for self-employed sellers. Issue them in the “My Tax” "
                         "app. Each order page shows a reminder.")},
                 {"vat_code", msg("VAT rate on receipts"), vat_codes}},
@@ -74,23 +74,25 @@ provider_form provider_form_of(provider_kind provider)
             msg("Enter this URL in your YooKassa account under “Integration” → “HTTP notifications” to "
                 "confirm payments instantly.")};
     case provider_kind::stripe:
-        return {{issued}, msg("Secret key"),
+        return {{receipt_issuer}, msg("Secret key"),
             msg("For cards issued outside Russia. Find the key in your Stripe dashboard under “Developers” "
                 "→ “API keys”."),
             msg("Add this URL in your Stripe dashboard under “Developers” → “Webhooks”, with the events "
                 "checkout.session.*, refund.* and charge.dispute.*. Then enter the signing secret below."),
             msg("Webhook signing secret")};
     case provider_kind::crypto_pay:
-        return {{issued}, msg("App token"), msg("Get the token from @CryptoBot: Crypto Pay → Create App."),
+        return {{receipt_issuer}, msg("App token"),
+            msg("Get the token from @CryptoBot: Crypto Pay → Create App."),
             msg("Enter this URL in @CryptoBot under “Webhooks” for your app to confirm payments instantly."),
             {},
             msg("Russian law prohibits sellers in Russia from accepting cryptocurrency for goods and "
                 "services.")};
     case provider_kind::stars:
-        return {{issued}, {}, msg("Buyers pay in Telegram, and the Stars are credited to your bot."), {}};
+        return {
+            {receipt_issuer}, {}, msg("Buyers pay in Telegram, and the Stars are credited to your bot."), {}};
     case provider_kind::unknown:
     case provider_kind::transfer:
-        return {{{"details", msg("Bank details"), {}, true}, issued}, {},
+        return {{{"details", msg("Bank details"), /*one_of=*/{}, /*is_multiline=*/true}, receipt_issuer}, {},
             msg("Buyers use these details to make a transfer. You confirm each payment when it arrives."),
             {}};
     }
@@ -121,7 +123,7 @@ std::optional<seller_account> find_account_by_provider(
     return found == all.end() ? std::nullopt : std::optional(*found);
 }
 
-// Public pages advertise nothing that only a test account can be paid for, so staff get the links here.
+// Public pages hide products that can be paid only through a test account, so staff get their links here.
 void add_test_mode_data(
     nlohmann::json& data, const seller_account& account, const std::vector<product>& products)
 {
@@ -182,9 +184,9 @@ async::task<http::response> render_provider_form(const context& ctx, const visit
     });
     const auto form = provider_form_of(kind);
     nlohmann::json data{{"provider_name", tr.provider_label(kind)},
-        {"money_path", shops.shop_page_path("/payment-methods")}, {"action", path_of_provider(kind)},
-        {"seller", base::to_string(shops.current().seller_id)}, {"is_there", account.has_value()},
-        {"is_enabled", account && account->is_enabled},
+        {"payment_methods_path", shops.shop_page_path("/payment-methods")},
+        {"action", path_of_provider(kind)}, {"seller", base::to_string(shops.current().seller_id)},
+        {"has_account", account.has_value()}, {"is_enabled", account && account->is_enabled},
         {"last_error", account ? account->last_error : std::string()},
         {"has_secret", account && account->has_secret && affected.is_null()}, {"affected", affected}};
     if (!form.help.empty())
@@ -215,7 +217,7 @@ async::task<http::response> render_provider_form(const context& ctx, const visit
         if (submitted)
             value = submitted->settings[key];
         nlohmann::json field_json{{"name", key}, {"label", tr.text(setting.label)}, {"value", value},
-            {"has_lines", setting.is_multiline},
+            {"is_multiline", setting.is_multiline},
             {"fault", error.field == key ? error.sentence : std::string()}};
         field_json["hint"] = setting.hint.empty() ? std::string() : tr.text(setting.hint);
         field_json["one_of"] = nlohmann::json::array();

@@ -92,24 +92,26 @@ std::vector<setup_step> setup_steps(const overview& figures)
                                            [](const product& product) { return !product.prices.empty(); });
     const bool is_on_sale = has_sold || std::ranges::find(figures.products, product_state::on_sale,
                                             &product::state) != figures.products.end();
-    const bool is_paid = has_sold || std::ranges::any_of(figures.accounts, &seller_account::is_enabled);
-    const auto offer = figures.products.empty() ? figures.shops.shop_page_path("/new-product")
-                                                : path_of_product_editor(figures.products.front().product_id);
-    const auto owners = [&](std::string_view page) {
+    const bool has_payment_method =
+        has_sold || std::ranges::any_of(figures.accounts, &seller_account::is_enabled);
+    const auto product_path = figures.products.empty()
+                                  ? figures.shops.shop_page_path("/new-product")
+                                  : path_of_product_editor(figures.products.front().product_id);
+    const auto owner_only_path = [&](std::string_view page) {
         return figures.shops.is_owner() ? figures.shops.shop_page_path(page) : std::string();
     };
     if (!figures.products.empty() &&
         std::ranges::all_of(figures.products, &product::is_free)) // no money, so no legal data
-        return {{is_on_sale, msg("Put your product on sale"), msg("View product"), offer}};
+        return {{is_on_sale, msg("Put your product on sale"), msg("View product"), product_path}};
     std::vector<setup_step> out{
-        {is_priced, msg("Describe your product and set a price"), msg("Create product"), offer},
-        {is_paid, msg("Set up a payment method"), msg("Select"), owners("/payment-methods")},
-        {is_on_sale, msg("Put your product on sale"), msg("View product"), offer}};
-    if (figures.has_terms ||
-        figures
-            .needs_seller_terms) // an existing seller keeps selling, and is prompted under "Needs attention"
-        out.insert(out.end() - 1,
-            {figures.has_terms, msg("Add seller details and terms"), msg("Add details"), owners("/terms")});
+        {is_priced, msg("Describe your product and set a price"), msg("Create product"), product_path},
+        {has_payment_method, msg("Set up a payment method"), msg("Select"),
+            owner_only_path("/payment-methods")},
+        {is_on_sale, msg("Put your product on sale"), msg("View product"), product_path}};
+    // A seller who predates the terms keeps selling without them, and is prompted under "Needs attention".
+    if (figures.has_terms || figures.needs_seller_terms)
+        out.insert(out.end() - 1, {figures.has_terms, msg("Add seller details and terms"), msg("Add details"),
+                                      owner_only_path("/terms")});
     return out;
 }
 
@@ -232,7 +234,7 @@ async::task<http::response> render_overview(const context& ctx, const visitor& v
     if (data["steps"].empty() || !figures.report.current.products.empty() ||
         days != site::default_period_days)
         data["report"] = sales_report_json(presenter, figures.report, period);
-    data["adds_up"] = figures.imbalances.empty();
+    data["is_ledger_balanced"] = figures.imbalances.empty();
     data["may_export"] = has_shop_permission(viewer, figures.shops.current(), right::exports);
     data["link"] = ctx.site_url + path_of_shop(figures.shops.current().seller_id);
     data["terms_form"] = figures.shops.shop_page_path("/terms");
@@ -243,8 +245,8 @@ async::task<http::response> render_overview(const context& ctx, const visitor& v
     data["has_courses"] = !figures.courses_left.empty();
     for (const auto& [frequency, name] : base::enumerators<notification_frequency>)
         data["notifies_" + std::string(name)] = figures.notification_frequency == frequency;
-    data["period_start"] = site::format_iso_date(period.bounds.front(), presenter.seen_by);
-    data["today"] = site::format_iso_date(base::now(), presenter.seen_by);
+    data["period_start"] = site::format_iso_date(period.bounds.front(), presenter.page_reader);
+    data["today"] = site::format_iso_date(base::now(), presenter.page_reader);
     co_return render_sales_page(ctx, viewer, "sales", data);
 }
 

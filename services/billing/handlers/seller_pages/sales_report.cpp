@@ -29,14 +29,14 @@ struct sales_report_presenter
     std::string ledger_path(const std::string& account, base::time_point from) const
     {
         return page_path("/ledger", report.shown_currency) + "&account=" + account +
-               "&from=" + site::format_iso_date(from, tr.seen_by);
+               "&from=" + site::format_iso_date(from, tr.page_reader);
     }
 
     // The ledger entries that add up to the revenue of these days.
     std::string revenue_path(base::time_point from, base::time_point to) const
     {
         return ledger_path("sales", from) +
-               "&to=" + site::format_iso_date(texts::within_last_day(to), tr.seen_by) + "&dated=payment";
+               "&to=" + site::format_iso_date(texts::within_last_day(to), tr.page_reader) + "&dated=payment";
     }
     std::string revenue_path() const { return revenue_path(period.bounds.front(), period.bounds.back()); }
 
@@ -65,14 +65,15 @@ struct sales_report_presenter
 
     nlohmann::json revenue_chart_json() const
     {
-        const auto &now = report.current.revenue_by_bar, &before = report.previous.revenue_by_bar;
+        const auto &current = report.current.revenue_by_bar, &previous = report.previous.revenue_by_bar;
         auto chart = site::period_chart(
             tr, period, "revenue", tr.text(msg("Revenue")), site::money_scale(tr, report.shown_currency));
         if (period.days > 1) // the ledger has no filter by hour
             for (std::size_t i = 0; i < chart.points.size(); ++i)
                 chart.points[i].path = revenue_path(period.bounds[i], period.bounds[i + 1]);
-        chart.series = {{tr.text(msg("Revenue")), site::chart_style::bars, {now.begin(), now.end()}},
-            {tr.text(msg("Previous period")), site::chart_style::comparison, {before.begin(), before.end()}}};
+        chart.series = {{tr.text(msg("Revenue")), site::chart_style::bars, {current.begin(), current.end()}},
+            {tr.text(msg("Previous period")), site::chart_style::comparison,
+                {previous.begin(), previous.end()}}};
         return site::chart_json(chart);
     }
 
@@ -124,30 +125,30 @@ nlohmann::json sales_report_json(
     const shop_translator& tr, const sales_report& report, const site::report_period& period)
 {
     const sales_report_presenter presenter{tr, report, period};
-    const auto& now = report.current;
+    const auto& current = report.current;
     nlohmann::json out{{"metrics", presenter.metrics_json()}, {"several", report.currencies.size() > 1},
         {"periods",
             site::period_options_json(tr, period.days, presenter.page_path("", report.shown_currency))},
         {"all_entries", presenter.ledger_path("", period.bounds.front())},
-        {"has_orders", !now.products.empty()}, {"has_payments", !now.providers.empty()},
-        {"unpaid", tr.number(now.unpaid_orders)}, {"refunded", tr.number(now.totals.refunded_orders)},
+        {"has_orders", !current.products.empty()}, {"has_payments", !current.providers.empty()},
+        {"unpaid", tr.number(current.unpaid_orders)}, {"refunded", tr.number(current.totals.refunded_orders)},
         {"orders_path", std::string(sales_path) + "/orders?seller=" + base::to_string(report.seller_id)}};
     for (const auto currency : report.currencies)
         out["currencies"].push_back({{"name", currency == currency::stars ? tr.currency_name(currency)
                                                                           : std::string(to_string(currency))},
             {"chosen", currency == report.shown_currency},
             {"path", presenter.page_path("", currency) + "&days=" + std::to_string(period.days)}});
-    if (now.totals.revenue + report.previous.totals.revenue > 0)
+    if (current.totals.revenue + report.previous.totals.revenue > 0)
         out["chart"] = presenter.revenue_chart_json();
-    if (now.views + report.previous.views > 0)
+    if (current.views + report.previous.views > 0)
         out["funnel"] = presenter.funnel_json();
-    for (const auto& product : now.products)
+    for (const auto& product : current.products)
         out["products"].push_back(presenter.totals_json(product.totals,
             {{"title", product.title},
                 {"path", presenter.revenue_path() + "&product=" + base::to_string(product.product_id)}}));
-    for (const auto& s : now.sources)
+    for (const auto& s : current.sources)
         out["sources"].push_back(presenter.totals_json(s.totals, order_source_json(tr, s.source)));
-    for (const auto& provider : now.providers)
+    for (const auto& provider : current.providers)
         out["providers"].push_back(
             {{"name", tr.provider_label(provider.provider)}, {"total", presenter.amount(provider.arrived)},
                 {"path", presenter.ledger_path("provider", period.bounds.front()) +

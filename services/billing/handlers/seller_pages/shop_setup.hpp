@@ -16,7 +16,8 @@ namespace coursegate::billing {
 async::task<http::response> render_shop_setup(const context& ctx, const visitor& viewer,
     std::optional<seller_input> form_values, site::form_error error, std::optional<base::uuid> item);
 
-// The overview of the shop that `requested` names, or of the first shop. `currency_code`: the currency of the figures ("RUB"); empty:
+// The overview of the shop that `seller_param` names, or of the first shop. `currency_code`: the currency of the
+// figures ("RUB"); empty:
 // the most frequent currency. The validation error belongs to the form with the seller's details.
 async::task<http::response> render_overview(const context& ctx, const visitor& viewer,
     std::optional<std::string> seller_param, std::string currency_code, int days, site::form_error error);

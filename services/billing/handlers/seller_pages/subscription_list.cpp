@@ -161,7 +161,7 @@ async::task<http::response> render_subscriptions(const context& ctx, const visit
         links.add_to(data["subscriptions"].back(), subscription.user_id, subscription.email);
     }
     for (const auto& product : cancellable_products)
-        data["endable"].push_back({{"title", product.title},
+        data["cancellable_products"].push_back({{"title", product.title},
             {"path", path_of_product_editor(product.product_id)}, {"count", product.subscriptions},
             {"label", tr.plural(msg("Cancel {n} subscription"), msg("Cancel {n} subscriptions"),
                           product.subscriptions)}});

@@ -46,25 +46,25 @@ async::task<http::response> seller_waitlist_page(
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
-    const auto line = co_await load_seller_waitlist(ctx, viewer, id);
+    const auto waitlist = co_await load_seller_waitlist(ctx, viewer, id);
     const shop_translator tr(ctx.pages, viewer);
-    nlohmann::json data{{"title", line.product.title}, {"path", path_of_product_editor(id)},
-        {"held", line.held}, {"has_limit", line.seats_left.has_value()},
-        {"free", line.seats_left.value_or(0)}};
+    nlohmann::json data{{"title", waitlist.product.title}, {"path", path_of_product_editor(id)},
+        {"held", waitlist.held}, {"has_limit", waitlist.seats_left.has_value()},
+        {"free", waitlist.seats_left.value_or(0)}};
     data["audience_actions"] = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return site::audience_actions(tx, viewer, "product_waitlist:" + base::to_string(id));
     });
-    for (const auto& person : line.people) {
+    for (const auto& person : waitlist.people) {
         auto row = site::json_of(person);
-        line.links.add_to(row, person.user_id, person.email);
+        waitlist.links.add_to(row, person.user_id, person.email);
         row["joined"] = tr.format_time(person.joined_at);
         row["has_lapsed"] = person.expired_offer_count > 0;
         if (person.offered_until)
             row["until"] = tr.format_time(*person.offered_until);
         else
-            row["why"] = {{person.reason.value_or(""), true}};
-        data[person.order_id ? "has_offers" : "has_line"] = true;
-        data[person.order_id ? "offers" : "line"].push_back(std::move(row));
+            row["wait_reason"] = {{person.reason.value_or(""), true}};
+        data[person.order_id ? "has_offers" : "has_waiting"] = true;
+        data[person.order_id ? "offers" : "waiting"].push_back(std::move(row));
     }
     co_return render_sales_page(ctx, viewer, "sales_waitlist", data);
 }
@@ -74,9 +74,9 @@ async::task<http::response> seller_waitlist_route(
 {
     const auto id = site::path_uuid(request, "product_id");
     site::query_reader(request).reject_unread_fields();
-    const auto line = co_await load_seller_waitlist(ctx, viewer, id);
-    const nlohmann::json out{{"seats_left", site::json_of(line.seats_left)}, {"held", line.held},
-        {"people", site::json_of(line.people)}};
+    const auto waitlist = co_await load_seller_waitlist(ctx, viewer, id);
+    const nlohmann::json out{{"seats_left", site::json_of(waitlist.seats_left)}, {"held", waitlist.held},
+        {"people", site::json_of(waitlist.people)}};
     co_return http::response::json(200, out);
 }
 

@@ -1,5 +1,5 @@
-// The shop's pages: a poster becomes its player, and an order goes on after sign-in. Without this script each poster is a
-// link, and the buyer presses "Buy" once more.
+// The shop's pages: a click on a poster loads its video player, and checkout resumes after sign-in. Without this script
+// each poster is a link, and the buyer presses "Buy" once more.
 const blankPlayer = document.querySelector('#blank-player'); // the Mini App has none, and plays posters itself
 const intentTtl = 3_600_000; // ms; as long as the link in a sign-in email
 const unlockTimeout = 180_000; // for a bought video to open
@@ -41,7 +41,7 @@ const frameOf = {
   trailer: trailerFrame,
   free: async (poster) => (await fetchPage(poster.href)).querySelector('.playback'),
 };
-const tried = new WeakSet(); // a tap on one of these follows the link, whose page says why nothing plays
+const tried = new WeakSet(); // posters that failed to play; the next tap follows the link, whose page says why
 
 async function play(poster) {
   tried.add(poster);

@@ -13,8 +13,8 @@ create or replace view v_bought_goods as
         coalesce(o.grace_until, o.ends_at) as until, o.quantity, o.returned
     from orders o join order_goods g using (order_id) where o.state = 'paid';
 
--- Whether the item, until `wanted_until` (null: forever), would give the buyer nothing. Goods with a term are owned as
--- lessons are. In plpgsql, so that orders of lessons plan none of this.
+-- Whether the item, until `wanted_until` (null: forever), would give the buyer nothing. Goods with a term count as
+-- owned if they last at least that long. It is written in plpgsql, so that its queries are planned only when they run.
 create or replace function has_item(buyer uuid, item uuid, wanted_until timestamptz) returns boolean language plpgsql stable as $$
 begin
     return exists (select from billing.v_goods_ownership s where s.user_id = buyer and s.item_id = item and s.is_owned)
@@ -23,8 +23,8 @@ begin
                 b.returned < b.quantity and coalesce(b.until, 'infinity') >= coalesce(wanted_until, 'infinity')));
 end $$;
 
--- The contents that the buyer does not already own until `wanted_until` (null: forever). Access that unlocks by
--- passing does not count as immediate access.
+-- The contents that the buyer does not already own until `wanted_until` (null: forever). Access that unlocks as lessons
+-- are passed does not count as immediate access.
 create or replace function unowned_contents(buyer uuid, contents jsonb, wanted_until timestamptz, progress_gated_course_ids bigint[])
 returns table (course_id bigint) language sql stable as $$
     select c.course_id
@@ -35,7 +35,8 @@ returns table (course_id bigint) language sql stable as $$
             and (e.lesson_id is null or e.lesson_id = c.lesson_id or e.module_id = c.module_id)
             and (e.follows_unlock_rules is not true or c.course_id = any (progress_gated_course_ids))) end $$;
 
--- Whether the newer order is for the same as the older. A seller may have added lessons to the product meanwhile.
+-- Whether the newer order is for the same contents as the older. A seller may have added lessons to the product
+-- meanwhile.
 create or replace function is_repeat_purchase(newer orders, older orders) returns boolean language sql immutable as $$
     select newer.contents = older.contents
         or newer.product_id = older.product_id and newer.contents @> older.contents $$;

@@ -3,15 +3,15 @@
 -- The accounts that everybody may pay to. Whatever advertises a price reads this view.
 create or replace view public_accounts as select seller_id, provider, currencies from provider_accounts where is_enabled and not is_test;
 
--- Test money is free, so it is accepted only from staff who could give the product away anyway. In plpgsql, so that
--- payments to live accounts plan none of this.
+-- Test money is free, so it is accepted only from staff who could give the product away anyway. It is written in
+-- plpgsql, so that its queries are planned only when they run.
 create or replace function may_pay_in_test_mode(person uuid, seller uuid) returns boolean language plpgsql stable as $$
 begin
     return billing.can_manage_shop(person, seller, '{sales,free_access}');
 end $$;
 
--- A bank transfer may take days, but money is refunded once the access period or the sale of tickets has ended. In
--- plpgsql, so that other payments plan none of this.
+-- A bank transfer may take days, but money is refunded once the access period or the sale of tickets has ended. It is
+-- written in plpgsql, so that its queries are planned only when they run.
 create or replace function payment_deadline(of_order uuid, provider text, payment_window interval) returns timestamptz
 language plpgsql stable as $$
 begin
@@ -36,7 +36,7 @@ end $$;
 create or replace trigger check_ledger_balance after insert on ledger referencing new table as added
     for each statement execute function check_ledger_balance();
 
--- Telegram gives the bot seconds to say whether somebody may pay with Stars. An invoice names a payment.
+-- Whether a Stars invoice may still be paid. The bot reads this view, because it has only seconds to answer Telegram.
 create or replace view v_payable_orders as
     select p.payment_id, o.user_id, p.amount as stars,
         case when p.state = 'succeeded' or o.state in ('paid', 'refunded') then 'paid'
@@ -51,9 +51,8 @@ create or replace function order_balance(of_order uuid) returns table (at_hand b
         - coalesce((select sum(r.amount) from billing.refunds r join billing.payments p using (payment_id)
             where p.order_id = of_order and r.state <> 'returned'), 0))::bigint $$;
 
--- Unpaid orders of a few accounts must not keep a limited promo code sold out. Unpaid orders whose use of a code may go
--- to another buyer. The ten minutes count from the buyer's first unpaid order with the code, so ordering again gains
--- nothing.
+-- Unpaid orders whose use of a promo code may go to another buyer, so that a few accounts cannot keep a limited code
+-- sold out. The ten minutes count from the buyer's first unpaid order with the code, so ordering again gains nothing.
 create or replace view stale_code_holds as
     select o.order_id, o.code_id, o.user_id, o.created_at, tried.unpaid_orders
     from orders o, lateral (

@@ -1,6 +1,7 @@
 -- Another daemon lists what it sells, and billing keeps a product in step with each listing.
 
--- Has the free listings of courses without a seller. Nobody runs this seller's shop, because the seller has no course.
+-- The seller that owns the free listings of courses without a real seller. Nobody runs this seller's shop, because the
+-- seller has no course.
 create or replace function placeholder_seller_id() returns uuid language sql immutable as $$ select 'ffffffff-ffff-4fff-bfff-ffffffffffff'::uuid $$;
 
 -- Each listing with its seller, and with the first thing that keeps buyers from paying. `id`: the item's id is that of
@@ -35,15 +36,15 @@ create or replace view v_listed_products as
         exists (select from subscription_prices s where s.product_id = l.item_id) as can_renew
     from judged_listings l;
 
--- Always one row. The texts are empty for a product that its seller keeps.
-create or replace function product_listing(has_product_sources uuid) returns table (listing_path text, listing_title text, staff_path text,
+-- Always one row. The texts are empty for a product without a listing.
+create or replace function product_listing(of_product uuid) returns table (listing_path text, listing_title text, staff_path text,
     event_starts_at timestamptz, is_restricted boolean, time_zone text, is_in_person boolean) language sql stable as $$
     select coalesce(listing_path, ''), coalesce(listing_title, ''), coalesce(staff_path, ''), event_starts_at, is_restricted,
         coalesce(time_zone, 'UTC'), is_in_person
-    from billing.products where product_id = has_product_sources $$;
+    from billing.products where product_id = of_product $$;
 
 -- Whether the product is listed, and this person can't buy it in this currency now. It reads the listing itself, which
--- may be a moment ahead of the product. In plpgsql, so that orders of other products plan none of this.
+-- may be a moment ahead of the product. It is written in plpgsql, so that its queries are planned only when they run.
 create or replace function is_off_sale(product uuid, buyer uuid, in_currency text) returns boolean language plpgsql stable as $$
 declare
     p record;

@@ -86,7 +86,7 @@ create or replace view v_support_orders as
 
 create or replace view v_star_payment_orders as select payment_id, order_id from payments where currency = 'XTR';
 
--- Gifts are left out: staff entered their addresses.
+-- The address that the buyer gave for each order. Gifts are left out, because staff entered their addresses.
 create or replace view v_order_emails as select order_id, email from orders where granted_free_by is null;
 
 -- Consent counts in the courses of the seller who received it. Courses without a seller share placeholder_seller_id(),
@@ -329,7 +329,8 @@ begin
     where p.product_id = any (wanted);
 end $$;
 
--- The products that nothing should promote to a person. Read it by user_id. Tickets can always be bought for a friend.
+-- The products that would add nothing for a person, and so must not be advertised to them. Read it by user_id. Tickets
+-- can always be bought for a friend.
 create or replace view v_redundant_products as
     select s.user_id, g.product_id from accounts.v_students s,
         product_gains(s.user_id, array(select product_id from products where state = 'on_sale' and listing_module is null)) g

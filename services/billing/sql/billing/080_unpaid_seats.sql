@@ -41,8 +41,8 @@ begin
             >= greatest(least(10, s.max_count), 1 + sum(o.quantity) filter (where o.paid_at is not null)));
 end $$;
 
--- An offer lasts an hour. It lasts only as long as an ordinary order if the buyer is hoarding, or if long offers would
--- hold more than half of a stock and more than ten seats.
+-- An offer lasts an hour. It lasts only ten minutes, like an ordinary order, if the buyer is hoarding, or if long
+-- offers would hold more than half of a stock and more than ten seats.
 create or replace function offer_duration(product uuid, buyer uuid, unit_count int) returns interval language plpgsql stable set jit = off as $$
 begin
     return case when billing.is_hoarding(product, buyer, unit_count) or exists (select from billing.product_stocks(product) s
@@ -53,7 +53,7 @@ begin
 end $$;
 
 -- When an offer ends. Its time stands still from 22:00 to 08:00 in `zone`, and it ends by the event's start, if there
--- is one. A latecomer gets ten minutes.
+-- is one. An offer made after the start lasts ten minutes.
 create or replace function offer_deadline(made_at timestamptz, duration interval, zone text, starts_at timestamptz)
 returns timestamptz language plpgsql stable as $$
 declare

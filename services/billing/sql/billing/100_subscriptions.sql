@@ -26,11 +26,11 @@ create or replace view v_renewing_orders as
     where s.state = 'active' and coalesce(s.hold_reason not in ('course_ending', 'archived'), true);
 
 -- The product's contents as an order stores them.
-create or replace function current_contents(has_product_sources uuid) returns jsonb language plpgsql stable as $$
+create or replace function current_contents(of_product uuid) returns jsonb language plpgsql stable as $$
 begin
     return (select coalesce(jsonb_agg(jsonb_strip_nulls(jsonb_build_object('course_id', course_id, 'module_id', module_id,
         'lesson_id', lesson_id, 'item_id', item_id)) order by course_id, module_id, lesson_id, item_id), '[]')
-    from billing.product_contents where product_id = has_product_sources);
+    from billing.product_contents where product_id = of_product);
 end $$;
 
 -- Whether `newer` holds all of `older`, and more. A whole course holds its modules and lessons, but none of its goods.
@@ -44,10 +44,10 @@ create or replace function last_order_of_term(last orders) returns orders langua
         or e.state = 'paid' and e.ends_at > last.ends_at and billing.is_repeat_purchase(e, last))
     order by e.ends_at desc limit 1 $$;
 
--- The period that follows all that the buyer has paid for, by hand or by gift, too. Months count as in
--- billing.pay_order. A period that would be over before its grace has passed begins now instead, so nobody pays for
--- time that is gone. A postponed one counts from its new date, but gives access from its payment on, because the access
--- that postponed it may be withdrawn. `last` is the subscription's latest paid order.
+-- The period that follows all that the buyer has paid for, by hand or by gift, too. Months count as in update_paid
+-- (storage/checkout/order_settlement.cpp). A period that would be over before its grace has passed begins now instead,
+-- so nobody pays for time that is gone. A postponed one counts from its new date, but gives access from its payment on,
+-- because the access that postponed it may be withdrawn. `last` is the subscription's latest paid order.
 create or replace function next_period(last orders, out paid_until timestamptz, out begins_at timestamptz, out ends_at timestamptz,
     out billing_cycle_anchor timestamptz, out months int) language plpgsql stable as $$
 declare

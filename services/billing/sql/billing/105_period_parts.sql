@@ -1,7 +1,8 @@
 -- The facts by which domain/period_usability.hpp judges a subscription's next period. A part is one element of an
 -- order's contents: a course, a module, a lesson or an item.
 
--- Whether `holder` gives all that `part` of `o` gives. Access that unlocks by passing does not give immediate access.
+-- Whether `holder` gives all that `part` of `o` gives. Access that unlocks as lessons are passed does not give
+-- immediate access.
 create or replace function holds_part(holder orders, o orders, part jsonb) returns boolean language sql stable as $$
     select holder.contents = o.contents or exists (
         select from jsonb_to_recordset(holder.contents) as h(course_id bigint, module_id bigint, lesson_id bigint, item_id uuid),
@@ -15,8 +16,8 @@ create or replace function holds_part(holder orders, o orders, part jsonb) retur
 create or replace function holds_order(holder orders, o orders) returns boolean language sql stable as $$
     select bool_and(billing.holds_part(holder, o, part)) from jsonb_array_elements(o.contents) part $$;
 
--- The buyer's other subscriptions that take precedence, each as its latest order: all but the smaller ones, and the
--- older ones to the same.
+-- The buyer's other subscriptions that take precedence, each as its latest order: all except those that `o` contains,
+-- unless they are for the same contents and newer.
 create or replace function preferred_subscriptions(o orders) returns setof orders language sql stable as $$
     select e.* from billing.orders e join billing.subscriptions t using (subscription_id, period), billing.subscriptions s
     where e.user_id = o.user_id and s.subscription_id = o.subscription_id and t.subscription_id <> s.subscription_id

@@ -1,4 +1,5 @@
--- The rows of the Orders page, for the same staff. Free seats without a seller are on no such page.
+-- Orders and waitlist entries on a contact's page, for the staff who see the seller's Orders page. Free seats without a
+-- seller are left out.
 create or replace view v_contact_activity as
     select o.user_id, 'order' as kind, array(select course_id from v_seller_courses where seller_id = o.seller_id) as courses,
         true as for_authors, o.number, o.title || case when o.quantity > 1 then ' × ' || o.quantity else '' end as title,

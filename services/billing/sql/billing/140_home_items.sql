@@ -1,4 +1,5 @@
--- What the buyer must do by a deadline. By the link to the purchases, the home page knows a buyer who has no course.
+-- Billing's items on a buyer's home page: failed renewals and reserved seats, which have deadlines, and a link to the
+-- purchases, which shows the page that a person without a course is a buyer.
 create or replace view v_home_items as
     select distinct * from v_library_items where was_paid
     union all select user_id, 'failed_renewal', null, title, '/purchases/' || unpaid_order_id, null, grace_ends_at, null, false, false

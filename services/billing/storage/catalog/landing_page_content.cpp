@@ -21,7 +21,7 @@ namespace {
 
 using texts::msg;
 
-// Of a seller: 200 products with both images at their largest.
+// The limit per seller, which is enough for 200 products with both images at their largest.
 constexpr std::int64_t max_image_bytes = 30'000'000;
 
 constexpr db::statement select_landing{"billing.select_landing", R"(
@@ -65,7 +65,7 @@ constexpr db::statement upsert_image{"billing.upsert_image", R"(
     insert into billing.product_pictures (product_id, kind, picture_id, jpeg) values ($1, $2, gen_random_uuid(), $3)
     on conflict (product_id, kind) do update set picture_id = excluded.picture_id, jpeg = excluded.jpeg)"};
 
-// Without the image that a new one replaces. No lock, as in shop_quotas.hpp.
+// The size of the seller's images, without the one that is being replaced. Takes no lock, like shop_quotas.hpp.
 constexpr db::statement sum_images{"billing.sum_images", R"(
     select coalesce(sum(octet_length(c.jpeg)), 0)::bigint as bytes
     from billing.product_pictures c join billing.products p using (product_id)
@@ -78,10 +78,10 @@ constexpr db::statement delete_image{
 constexpr db::statement select_image{"billing.select_image",
     "select jpeg from billing.product_pictures where product_id = $1 and picture_id = $2"};
 
-constexpr db::statement update_came_from{
-    "billing.update_came_from", "update billing.orders set source_lesson_id = $2 where order_id = $1"};
+constexpr db::statement update_referring_lesson{
+    "billing.update_referring_lesson", "update billing.orders set source_lesson_id = $2 where order_id = $1"};
 
-constexpr db::statement update_offers_consent{"billing.update_offers_consent",
+constexpr db::statement update_marketing_consent{"billing.update_marketing_consent",
     "update billing.orders set marketing_consent_text = $2 where order_id = $1"};
 
 // An order replaces the unpaid one before it, in a second tab for example, and inherits its lesson.
@@ -153,13 +153,13 @@ std::optional<std::string> find_product_image(
 
 void record_referring_lesson(db::transaction& tx, const base::uuid& order_id, std::int64_t lesson_id)
 {
-    tx.exec_deferred(update_came_from, order_id, lesson_id);
+    tx.exec_deferred(update_referring_lesson, order_id, lesson_id);
 }
 
 void record_marketing_consent(
     db::transaction& tx, const base::uuid& order_id, const std::string& consent_text)
 {
-    tx.exec_deferred(update_offers_consent, order_id, consent_text);
+    tx.exec_deferred(update_marketing_consent, order_id, consent_text);
 }
 
 std::optional<first_video> first_video_of(db::transaction& tx, const base::uuid& order_id)

@@ -1,7 +1,7 @@
 // The landing page content of a product, and the first video that a buyer sees.
 //
-// Sellers write CommonMark. HTML is shown as text, images are dropped, and a trailer on another site is a link, not a
-// frame.
+// Sellers write CommonMark. HTML is shown as text, images are dropped, and a trailer on another site is a link, not an
+// iframe.
 #pragma once
 
 #include "coursegate/base/enums.hpp"
@@ -25,7 +25,7 @@ struct landing_texts
     std::string questions;   // as parse_faq() reads them; only pages from before the shared lists have any
 };
 
-// How much a package gives.
+// The limits of a homework review package.
 struct allowance
 {
     std::string title;

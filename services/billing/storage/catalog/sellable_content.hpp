@@ -30,9 +30,9 @@ struct sellable_item
     std::int64_t course_id = 0;
     base::uuid item_id{};
     std::string title;
-    bool is_by_piece = false;
+    bool is_sold_per_unit = false;
 };
-// By title.
+// Sorted by title.
 std::vector<sellable_item> list_sellable_items(db::transaction& tx, const std::vector<std::int64_t>& courses);
 
 } // namespace coursegate::billing

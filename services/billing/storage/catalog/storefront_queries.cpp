@@ -64,6 +64,7 @@ constexpr db::statement select_products_with_lesson{"billing.select_products_wit
       and (c.module_id is null or s.module_id = c.module_id) and (c.lesson_id is null or s.lesson_id = c.lesson_id)
     where s.course_id = $1 and s.lesson_id = $2 and c.item_id is null)"};
 
+// Leaves out products that have only goods with `is_once` false, because people buy those repeatedly.
 constexpr db::statement select_owned_products{"billing.select_owned_products", R"(
     select distinct product_id from billing.orders
     where user_id = $1 and state = 'paid' and (ends_at is null or ends_at > now())
@@ -92,12 +93,13 @@ constexpr db::statement select_products_to_renew{"billing.select_products_to_ren
     " where state = 'on_sale' and term in ('days', 'month', 'year')"
     " and exists (select from billing.orders o where o.user_id = $1 and o.product_id = p.product_id and o.state = 'paid')"};
 
-constexpr db::statement select_end{"billing.select_end",
+constexpr db::statement select_current_term_end{"billing.select_current_term_end",
     "select max(o.ends_at) as ends_at from billing.orders o join billing.products p using (product_id)"
     " where o.user_id = $1 and product_id = $2 and o.state = 'paid' and o.ends_at > now()"
     " and p.term in ('days', 'month', 'year')"};
 
-// As in billing.pay_order, the term follows what the buyer has paid for the same contents, in any product.
+// As in update_paid (storage/checkout/order_settlement.cpp), the term follows what the buyer has paid for the same
+// contents, in any product.
 constexpr db::statement select_new_term_end{"billing.select_new_term_end", R"(
     select billing.months_later(coalesce(last.anchor, now()), coalesce(last.months, 0) + case p.term when 'month' then 1 when 'year' then 12 end,
       (select time_zone from accounts.v_notification_settings where user_id = $1)) as ends_at
@@ -111,8 +113,8 @@ constexpr db::statement select_replaced_subscription{"billing.select_replaced_su
     select from billing.subscriptions s join billing.orders o using (subscription_id, period)
     where s.subscription_id = $2 and billing.holds_order(billing.prospective_order(o.user_id, $1), o))"};
 
-// Counts as billing.pay_order does.
-constexpr db::statement select_next_end{"billing.select_next_end", R"(
+// Computes the end as update_paid (storage/checkout/order_settlement.cpp) does.
+constexpr db::statement select_renewed_term_end{"billing.select_renewed_term_end", R"(
     select case when p.term = 'days' then o.ends_at + p.days * interval '1 day'
       else billing.months_later(case when o.term in ('month', 'year') then coalesce(o.billing_cycle_anchor, o.begins_at) else o.ends_at end,
         coalesce(o.months, case o.term when 'month' then 1 when 'year' then 12 end, 0) + case p.term when 'month' then 1 else 12 end,
@@ -220,7 +222,8 @@ std::set<base::uuid> renewable_products(db::transaction& tx, const base::uuid& u
 std::optional<base::time_point> renewable_term_end(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& product_id)
 {
-    return db::get_optional<base::time_point>(tx.exec(select_end, user_id, product_id)[0], "ends_at");
+    return db::get_optional<base::time_point>(
+        tx.exec(select_current_term_end, user_id, product_id)[0], "ends_at");
 }
 
 std::optional<base::time_point> end_of_new_term(
@@ -233,7 +236,7 @@ std::optional<base::time_point> end_of_new_term(
 std::optional<base::time_point> term_end_after_renewal(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& product_id)
 {
-    const auto found = tx.exec(select_next_end, user_id, product_id);
+    const auto found = tx.exec(select_renewed_term_end, user_id, product_id);
     return found.empty() ? std::nullopt : db::get_optional<base::time_point>(found[0], "ends_at");
 }
 

@@ -30,7 +30,8 @@ constexpr db::statement select_products_of_course{"billing.select_products_of_co
       where c.product_id = p.product_id and c.course_id = $1 and c.item_id is null)
     order by p.created_at, p.product_id)"};
 
-// A product keeps `on_progress` only while one of its courses is paywalled, so that no later switch changes it unasked.
+// A product keeps `on_progress` only while one of its courses is paywalled, so that paywalling a course later does not
+// change it without asking. The statement flips the flag wherever it differs from the wanted value.
 constexpr db::statement update_unlock_modes{"billing.update_unlock_modes", R"(
     update billing.products p set on_progress = not p.on_progress
     from (select purchase_required_since is not null as is_for_buyers from billing.seller_courses where course_id = $1) course
@@ -57,12 +58,12 @@ void set_unlock_modes(db::transaction& tx, const site::actor& by, std::int64_t c
     const std::vector<base::uuid>& on_progress)
 {
     for (const auto& row : tx.exec(update_unlock_modes, course_id, on_progress)) {
-        const bool now = db::get<bool>(row, "on_progress");
+        const bool is_on_progress = db::get<bool>(row, "on_progress");
         site::write_audit(tx, "billing", by, "product.change",
             "course/" + std::to_string(course_id) + "/product/" +
                 base::to_string(db::get<base::uuid>(row, "product_id")),
-            {{"unlock_mode", now ? "immediate" : "on_progress"}},
-            {{"unlock_mode", now ? "on_progress" : "immediate"}});
+            {{"unlock_mode", is_on_progress ? "immediate" : "on_progress"}},
+            {{"unlock_mode", is_on_progress ? "on_progress" : "immediate"}});
     }
 }
 

@@ -18,7 +18,7 @@ struct missing_enrollment
     std::int64_t course_id = 0;
     bool has_stepik = false; // the buyer's account is linked to Stepik
 };
-// The first course that a paid, running order unlocks by passing, and where Stepik does not list the buyer.
+// The first course that a paid, running order unlocks as lessons are passed, and where Stepik does not list the buyer.
 std::optional<missing_enrollment> find_missing_enrollment(db::transaction& tx, const base::uuid& order_id);
 
 struct product_of_course
@@ -31,8 +31,8 @@ struct product_of_course
 // The products on sale that unlock lessons of the course, the oldest first.
 std::vector<product_of_course> products_of_course(db::transaction& tx, std::int64_t course_id);
 
-// Call after a course's paywall is enabled or disabled. Of its products on sale, those in `on_progress` now unlock by
-// passing, and the others immediately. No order changes. Checks no permissions.
+// Call after a course's paywall is enabled or disabled. Of its products on sale, those in `on_progress` now unlock as
+// lessons are passed, and the others immediately. No order changes. Checks no permissions.
 void set_unlock_modes(db::transaction& tx, const site::actor& by, std::int64_t course_id,
     const std::vector<base::uuid>& on_progress);
 

@@ -37,7 +37,7 @@ constexpr db::statement mark_reminded{"billing.mark_reminded", R"(
         and not exists (select from billing.orders n where n.user_id = o.user_id
         and billing.is_repeat_purchase(n, o) and n.state = 'paid' and n.ends_at > o.ends_at)
         and not exists (select from billing.v_subscriptions s
-          where s.user_id = o.user_id and s.product_id = o.product_id and s.state <> 'cancelled') as matters,
+          where s.user_id = o.user_id and s.product_id = o.product_id and s.state <> 'cancelled') as needs_reminder,
       exists (select from billing.products p where p.product_id = o.product_id and p.state = 'on_sale') as is_on_sale)"};
 
 constexpr db::statement select_deleted_user_orders{"billing.select_deleted_user_orders",
@@ -46,12 +46,14 @@ constexpr db::statement select_deleted_user_orders{"billing.select_deleted_user_
 constexpr db::statement delete_user_attempts{
     "billing.delete_user_attempts", "delete from billing.promo_code_attempts where user_id = $1"};
 
-constexpr db::statement cancel_waiting{"billing.cancel_waiting",
+constexpr db::statement cancel_unpaid_orders{"billing.cancel_unpaid_orders",
     "update billing.orders set state = $3 where order_id = any ($1) and state = any ($2) returning order_id"};
 
 constexpr db::statement delete_user_entitlements{
     "billing.delete_user_entitlements", "delete from billing.entitlements where user_id = $1"};
 
+// Remembers the orders that count against a person's limits: those with a promo code, free ones, and recent unpaid
+// ones.
 constexpr db::statement insert_retained_orders{"billing.insert_retained_orders", R"(
     insert into billing.retained_orders (order_id, user_id) select order_id, user_id from billing.orders
     where user_id = $1 and (reserves_promo_code or total = 0 or paid_at is null and created_at > now() - interval '1 day'))"};
@@ -73,16 +75,16 @@ constexpr db::statement update_entitlements_owner{"billing.update_entitlements_o
     "update billing.entitlements set user_id = $2 where user_id = $1 returning course_id"};
 
 // One statement, so that the foreign keys are checked only after all rows are deleted.
-constexpr db::statement delete_old{"billing.delete_old", R"(
+constexpr db::statement delete_old_orders{"billing.delete_old_orders", R"(
     with old as (select order_id from billing.orders o where email = '' and created_at < now() - make_interval(years => $1)
           and not exists (select from accounts.v_emails where user_id = o.user_id)
           and not exists (select from billing.payments join billing.saved_methods using (payment_id) where order_id = o.order_id)
         order by created_at limit $2 for update skip locked),
       paid as (delete from billing.payments where order_id in (select order_id from old) returning payment_id),
       returned as (delete from billing.refunds where payment_id in (select payment_id from paid)),
-      argued as (delete from billing.disputes where payment_id in (select payment_id from paid)),
-      entitled as (delete from billing.entitlements where order_id in (select order_id from old)),
-      differed as (delete from billing.discrepancies
+      deleted_disputes as (delete from billing.disputes where payment_id in (select payment_id from paid)),
+      deleted_entitlements as (delete from billing.entitlements where order_id in (select order_id from old)),
+      deleted_discrepancies as (delete from billing.discrepancies
         where order_id in (select order_id from old) or payment_id in (select payment_id from paid))
     delete from billing.orders where order_id in (select order_id from old))"};
 
@@ -129,7 +131,7 @@ int send_renewal_reminders(db::transaction& tx, int limit)
     const auto rows = tx.exec(mark_reminded, limit);
     std::vector<events::envelope> envelopes;
     for (const auto& row : rows)
-        if (db::get<bool>(row, "matters"))
+        if (db::get<bool>(row, "needs_reminder"))
             envelopes.push_back(renewal_reminder_notification(read_order(row),
                 db::get<bool>(row, "is_on_sale"), db::get_optional<std::int64_t>(row, "first_course")));
     outbox::add_envelopes(tx, envelopes);
@@ -146,7 +148,7 @@ void anonymize_buyer(db::transaction& tx, const base::uuid& user_id)
     for (const auto& s : list_buyer_subscriptions(tx, user_id))
         cancel_subscription(tx, s.subscription_id, cancel_reason::erasure);
     const auto [from, to] = transition_for(order_trigger::cancelled);
-    const auto cancelled = read_order_ids(tx.exec(cancel_waiting, all, from, to));
+    const auto cancelled = read_order_ids(tx.exec(cancel_unpaid_orders, all, from, to));
     release_promo_uses(tx, cancelled);
     for (const auto& order_id : cancelled)
         settle_order(tx, order_id);
@@ -178,7 +180,7 @@ void reassign_orders(db::transaction& tx, const base::uuid& from, const base::uu
 
 int purge_deleted_buyer_orders(db::transaction& tx, int years, int limit)
 {
-    return static_cast<int>(tx.exec(delete_old, years, limit).affected_rows());
+    return static_cast<int>(tx.exec(delete_old_orders, years, limit).affected_rows());
 }
 
 } // namespace coursegate::billing

@@ -27,13 +27,14 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(promo_terms, (), (percent, is_for_it, counts, left_over, left_for_buyer))
+BOOST_DESCRIBE_STRUCT(
+    promo_terms, (), (percent, applies_to_product, is_active, uses_left, uses_left_for_buyer))
 
 namespace {
 
 // A rate limit, because each order may create a payment at the seller's provider.
 constexpr std::int64_t max_unpaid_orders_per_hour = 20;
-// With a code of 100 %, which a seller may make for themselves.
+// A rate limit for free orders, which a seller could place without end with a code of 100 %.
 constexpr std::int64_t max_free_orders_per_hour = 50;
 
 // Advisory locks, because a buyer's first order has no row to lock yet. The mailbox's lock makes its accounts count
@@ -43,14 +44,15 @@ constexpr db::statement lock_buyer{"billing.lock_buyer", R"(
         'billing.mailbox/' || (select mailbox_id from accounts.v_mailboxes where user_id = $1), 0)),
       pg_advisory_xact_lock(hashtextextended('billing.buyer/' || $1::uuid, 0)))"};
 
+// An order with a ledger entry has received part of its money, so it is not replaced.
 constexpr db::statement expire_older{"billing.expire_older", R"(
     update billing.orders o set state = $4, expires_at = now()
     where user_id = $1 and product_id = $2 and state = any ($3) and period is null
       and not exists (select from billing.ledger l where l.order_id = o.order_id)
     returning order_id)"};
 
-// The code that was entered, and the codes of buyer $3's open orders. By id, so two buyers who swap codes do not
-// deadlock.
+// The code that was entered, and the codes of buyer $3's open orders. Locks them in id order, so two buyers who swap
+// codes do not deadlock.
 constexpr db::statement lock_codes{"billing.lock_codes", R"(
     select from billing.promo_codes where code_id in (
       select code_id from billing.promo_codes join billing.products p using (seller_id) where p.product_id = $1 and code = $2
@@ -76,12 +78,12 @@ constexpr db::statement select_offer{"billing.select_offer", R"(
 // buyer may take it over (end_stale_hold). `offset 0` keeps the planner from reading all orders of a popular code.
 constexpr db::statement select_usable_code{"billing.select_usable_code", R"(
     select c.code_id, coalesce(c.percent, 0) as percent, c.amount, c.currency,
-      c.is_enabled and coalesce(c.until > now(), true) as counts, coalesce(c.product_id = $1, true) as is_for_it,
+      c.is_enabled and coalesce(c.until > now(), true) as is_active, coalesce(c.product_id = $1, true) as applies_to_product,
       c.max_redemptions - c.redemption_count + uses.replaced + case when c.redemption_count >= c.max_redemptions then (
         select count(*) from billing.stale_code_holds h where h.code_id = c.code_id and h.user_id <> $2
           and h.unpaid_orders > (select count(*) from billing.orders_of_person($2) where code_id = c.code_id and paid_at is null))
-        else 0 end as left_over,
-      c.max_per_person - uses.kept as left_for_buyer, (c.redemption_count >= c.max_redemptions) is true as is_full
+        else 0 end as uses_left,
+      c.max_per_person - uses.kept as uses_left_for_buyer, (c.redemption_count >= c.max_redemptions) is true as is_full
     from billing.products p join billing.promo_codes c using (seller_id), lateral (
       select count(*) filter (where is_replaced) as replaced, count(*) filter (where not is_replaced) as kept
       from (select o.state = 'open' and o.product_id = $1 and o.user_id = $2
@@ -150,7 +152,7 @@ struct product_offer
     base::uuid seller_id{};
     std::optional<std::int64_t> price; // in the buyer's currency
     int max_quantity = 1;              // by the limits of an order and of a person
-    // That the buyer can order; nothing: unlimited. Not set by load_product_offer().
+    // The seats that the buyer can order; nothing: unlimited. Not set by load_product_offer().
     std::optional<int> seats{};
     std::string terms; // JSON
     std::string terms_version;
@@ -300,7 +302,7 @@ std::optional<order_error> check_order(db::transaction& tx, const order_input& i
     return input.is_offer ? std::nullopt : check_order_rate_limit(history, price);
 }
 
-// If so, the buyer is told that instead of a mistake whose correction would not help.
+// "Sold out" takes precedence over other errors, because correcting those would not help the buyer.
 bool is_sold_out(db::transaction& tx, const order_input& input, const product_offer& offer)
 {
     return offer.is_on_sale && !offer.has_ended && !offer.is_owned && offer.max_quantity > 0 &&
@@ -383,13 +385,13 @@ quote quote_order(db::transaction& tx, const order_input& params)
 
 order gift_product(db::transaction& tx, const site::actor& by, const order_input& params)
 {
-    const auto person = tx.exec(select_gift_recipient, params.user_id, params.email, by.principal);
-    if (person.empty())
+    const auto recipient = tx.exec(select_gift_recipient, params.user_id, params.email, by.principal);
+    if (recipient.empty())
         throw validation_error(
             "email", texts::msg("No account uses this email address yet. Ask the buyer to sign in first."));
     auto input = params;
-    input.user_id = db::get<base::uuid>(person[0], "user_id");
-    input.email = db::get<std::string>(person[0], "email");
+    input.user_id = db::get<base::uuid>(recipient[0], "user_id");
+    input.email = db::get<std::string>(recipient[0], "email");
     lock_buyer_and_orders(tx, input.user_id);
     auto offer = load_product_offer(tx, input);
     if (offer.is_empty || offer.allows_custom_amount)
@@ -404,12 +406,12 @@ order gift_product(db::transaction& tx, const site::actor& by, const order_input
     }
 
     check_gift_quota(tx, input.product_id);
-    tx.exec_deferred(lock_codes, input.product_id, "", input.user_id);
+    tx.exec_deferred(lock_codes, input.product_id, /*code*/ "", input.user_id);
     offer.seats = lock_available_seats(tx, input.product_id, input.user_id);
     if (lacks_seats(offer, input))
         throw validation_error(
             "product", texts::msg("No seats are left, and a gift also needs a seat. Add seats first."));
-    create_order(tx, input, offer, {}, by.name(), site::cause_of(by));
+    create_order(tx, input, offer, /*price=*/{}, by.name(), site::cause_of(by));
     auto out = load_order_for_update(tx, input.order_id);
     site::write_audit(tx, service, by, "order.grant_free",
         seller_audit_target(tx, out.seller_id, "order/" + std::to_string(out.number)), nullptr,

@@ -37,11 +37,11 @@ constexpr db::statement lock_orders_of_same_buyer{"billing.lock_orders_of_same_b
     select from billing.orders where user_id = (select user_id from billing.orders where order_id = $1)
     order by order_id for no key update)"};
 
-// Late money also finds the product owned if the buyer has reached the limit for one person meanwhile, or has
+// For an expired order, `is_owned` is also true if the buyer has reached the limit for one person meanwhile, or has
 // bought the time of a subscription's period again.
 constexpr db::statement select_settlement_input{"billing.select_settlement_input", R"(
     select o.*, (select code from billing.promo_codes where code_id = o.code_id), at_hand,
-      code_id is not null and not reserves_promo_code as lacks_use, coalesce(coalesce(until, ends_at) <= now(), false) as has_ended,
+      code_id is not null and not reserves_promo_code as lacks_code_use, coalesce(coalesce(until, ends_at) <= now(), false) as has_ended,
       o.subscription_id is null and billing.is_off_sale(o.product_id, o.user_id, o.currency) as is_off_sale,
       billing.has_closed_course(o.user_id, o.contents) as has_closed_course,
       not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.progress_gated_course_ids))
@@ -51,7 +51,7 @@ constexpr db::statement select_settlement_input{"billing.select_settlement_input
         as is_owned
     from billing.orders o, billing.order_balance(o.order_id) where order_id = $1)"};
 
-// Our own charge was judged just before it was made.
+// Whether billing's automatic charge paid the order. If so, the period's usability was checked just before that charge.
 constexpr db::statement select_own_charge{"billing.select_own_charge",
     "select from billing.payments where order_id = $1 and state = 'succeeded' and charged_method_token is not null"};
 
@@ -167,14 +167,14 @@ std::string_view purchase_notification_text(const order& order)
 events::notification_requested purchase_notification(db::transaction& tx, const order& order,
     std::int64_t course_id, const std::optional<subscription>& renewing)
 {
-    static const texts::catalogue all;
+    static const texts::catalogue translations;
     const auto buyer = locale_of_user(tx, order.user_id);
-    const texts::localizer tr(all, buyer);
+    const texts::localizer tr(translations, buyer);
     auto notification =
         order_notification(events::sender::course_if(order.is_complimentary, course_id), order, "paid",
             order.is_renewal() ? msg("“{title}” is renewed") : msg("You now have access to “{title}”"),
             purchase_notification_text(order), {});
-    // Also of a renewal: after a long outage its buyer must join the channel again.
+    // Set for a renewal too, because after a long outage its buyer must join the channel again.
     notification.order_id = order.order_id;
     if (order.unlock_mode != unlock_mode::no_videos && !order.is_renewal())
         notification.values["how"] = unlock_mode_text(tr, order.unlock_mode);
@@ -260,12 +260,12 @@ void mark_order_paid(db::transaction& tx, const base::uuid& order_id, const even
 void notify_partial_payment(
     db::transaction& tx, const order& order, std::int64_t available, const events::cause& cause)
 {
-    const auto lacks = order.total.parts - available;
-    auto notification = order_notification(events::sender::reply(), order, "lacks/" + std::to_string(lacks),
-        msg("Partial payment received"),
+    const auto still_due = order.total.parts - available;
+    auto notification = order_notification(events::sender::reply(), order,
+        "lacks/" + std::to_string(still_due), msg("Partial payment received"),
         msg("{amount} is still due for “{title}”. Pay by {until}, or your partial payment will be "
             "refunded."),
-        {{"amount", format_amount_for_buyer(tx, order, lacks)}});
+        {{"amount", format_amount_for_buyer(tx, order, still_due)}});
     notification.times = {{"until", order.expires_at}};
     notification.until = order.expires_at;
     outbox::add(tx, service, notification, cause);
@@ -298,29 +298,29 @@ void settle_order(db::transaction& tx, const base::uuid& order_id, const events:
     tx.exec_deferred(lock_orders_of_same_buyer, order_id);
     const auto row = tx.exec(select_settlement_input, order_id).at(0);
     const auto order = read_order(row);
-    settlement_input status{order.state, order.total.parts, db::get<std::int64_t>(row, "at_hand"),
+    settlement_input input{order.state, order.total.parts, db::get<std::int64_t>(row, "at_hand"),
         db::get<bool>(row, "is_owned"), db::get<bool>(row, "has_ended")};
-    status.is_off_sale = db::get<bool>(row, "is_off_sale");
-    // A renewal is held instead.
-    status.has_closed_course = !order.is_renewal() && db::get<bool>(row, "has_closed_course");
-    if (decide_settlement(status).pays_order && order.is_renewal() &&
+    input.is_off_sale = db::get<bool>(row, "is_off_sale");
+    // A closed course puts a renewal on hold, so it is not checked here.
+    input.has_closed_course = !order.is_renewal() && db::get<bool>(row, "has_closed_course");
+    if (decide_settlement(input).pays_order && order.is_renewal() &&
         tx.exec(select_own_charge, order_id).empty())
-        status.is_unusable = is_payment_unwanted(load_renewal_state(tx, order.subscription_id.value()));
-    if (decide_settlement(status).pays_order && order.state == order_state::expired)
-        status.has_seats = try_reclaim_expired_seats(tx, order_id);
-    if (decide_settlement(status).pays_order && db::get<bool>(row, "lacks_use"))
-        status.holds_code_use = tx.exec(reclaim_code_use, order_id).affected_rows() > 0;
-    const auto outcome = decide_settlement(status);
+        input.is_unusable = is_payment_unwanted(load_renewal_state(tx, order.subscription_id.value()));
+    if (decide_settlement(input).pays_order && order.state == order_state::expired)
+        input.has_seats = try_reclaim_expired_seats(tx, order_id);
+    if (decide_settlement(input).pays_order && db::get<bool>(row, "lacks_code_use"))
+        input.holds_code_use = tx.exec(reclaim_code_use, order_id).affected_rows() > 0;
+    const auto outcome = decide_settlement(input);
     const bool is_waiting = order.state == order_state::open;
     if (outcome.pays_order)
         mark_order_paid(tx, order_id, cause);
-    else if (is_waiting && status.available >= status.total) // a renewal may become due again
+    else if (is_waiting && input.available >= input.total) // a renewal may become due again
         close_order(tx, order_id,
             next_state(order.state,
-                order.is_renewal() && !status.is_owned ? order_trigger::timed_out : order_trigger::cancelled)
+                order.is_renewal() && !input.is_owned ? order_trigger::timed_out : order_trigger::cancelled)
                 .value());
-    else if (is_waiting && status.available > 0)
-        notify_partial_payment(tx, order, status.available, cause);
+    else if (is_waiting && input.available > 0)
+        notify_partial_payment(tx, order, input.available, cause);
     if (outcome.refund_amount > 0)
         refund_surplus_and_notify(tx, order, outcome, cause);
 }

@@ -9,18 +9,18 @@
 namespace coursegate::billing {
 namespace {
 
-// Else an instance that has read the listings earlier could write later.
+// Serializes the syncs. Otherwise an instance that has read older listings could overwrite newer ones.
 constexpr db::statement lock_listings{
     "billing.lock_listings", "select pg_advisory_xact_lock(hashtextextended('billing.listings', 0))"};
 
-constexpr db::statement insert_no_seller{"billing.insert_no_seller", R"(
+constexpr db::statement insert_placeholder_seller{"billing.insert_placeholder_seller", R"(
     insert into billing.sellers (seller_id, name) select billing.placeholder_seller_id(), ''
     where exists (select from billing.v_listings l where ($1::bigint = 0 or course_id = $1)
       and not exists (select from billing.v_seller_courses c where c.course_id = l.course_id))
     on conflict do nothing)"};
 
 // Writes only what differs, so that a sweep locks no row that buyers need. Here and below, a sweep leaves out
-// what has been over for a day: such listings only grow in number.
+// what has been over for a day: such listings only grow in number. A sweep passes 0 as the course, $1.
 constexpr db::statement upsert_listed_products{"billing.upsert_listed_products", R"(
     with listed as (select * from billing.judged_listings where missing <> 'id'
         and (course_id = $1::bigint or $1 = 0 and coalesce(sells_until > now() - interval '1 day', true))),
@@ -72,7 +72,7 @@ constexpr db::statement end_orders_off_sale{"billing.end_orders_off_sale", R"(
         and o.subscription_id is null and billing.is_off_sale(o.product_id, o.user_id, o.currency)
       for no key update of o skip locked)))"};
 
-// The orders of an account that was just merged into another are about to move to that account.
+// A free ticket whose holder is no longer eligible for it. Skips merged accounts, whose orders are about to move.
 constexpr db::statement select_former_guest{"billing.select_former_guest", R"(
     select o.order_id, o.user_id, p.listing_title, p.listing_path, l.course_id, o.granted_free_by is null as has_asked
     from billing.products p join billing.orders o using (product_id)
@@ -96,7 +96,7 @@ const db::due_condition listings_need_check{std::chrono::seconds(5), R"(
 void sync_listings(db::transaction& tx, std::int64_t course_id)
 {
     tx.exec(lock_listings);
-    tx.exec(insert_no_seller, course_id);
+    tx.exec(insert_placeholder_seller, course_id);
     tx.exec(upsert_listed_products, course_id);
     tx.exec(upsert_listed_parts, course_id);
     tx.exec(end_orders_off_sale);

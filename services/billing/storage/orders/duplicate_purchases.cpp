@@ -12,7 +12,8 @@ constexpr db::statement select_buyer_without_telegram{"billing.select_buyer_with
     select from accounts.v_students
     where user_id = $1 and telegram_id is null and exists (select from telegram.v_bots))"};
 
-// One play is no sign of use: the payment confirmation page starts a video automatically.
+// Leaves out a pair if both accounts have played the lessons more than once. A single play is no sign of use, because
+// the payment confirmation page starts a video automatically.
 constexpr db::statement select_duplicate_purchases{"billing.select_duplicate_purchases", R"(
     select distinct on (b.number) b.order_id, b.number, a.number as first_number, b.email, b.title
     from billing.orders b join billing.orders a on a.user_id = b.user_id and a.number < b.number and a.state = 'paid'

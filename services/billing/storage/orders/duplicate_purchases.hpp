@@ -21,8 +21,9 @@ struct duplicate_purchase
     std::string title;
 };
 
-// Pairs of paid orders of one buyer with the same lessons and overlapping times, the oldest first. Packages of
-// work add up, so they don't count. A pair is gone once the seller has decided any refund of the later order.
+// Pairs of paid orders of one buyer with the same lessons and overlapping times, the oldest first. Goods such as
+// homework reviews add up, so they are no duplicates. A pair is gone once the seller has decided any refund of the
+// later order.
 // `order_id`: look at this later order alone.
 std::vector<duplicate_purchase> find_duplicate_purchases(
     db::transaction& tx, const base::uuid& seller_id, const std::optional<base::uuid>& order_id = {});

@@ -24,7 +24,7 @@ constexpr db::statement insert_new_lessons{"billing.insert_new_lessons", R"(
     where state = 'paid'
       and contents @? '$[*].module_id' and contents @> jsonb_build_array(jsonb_build_object('course_id', $1::bigint))
       and r.course_id = $1 and coalesce(coalesce(grace_until, ends_at) > now(), true)
-      and exists (select from accounts.v_emails e where e.user_id = o.user_id) -- who has left has no rights
+      and exists (select from accounts.v_emails e where e.user_id = o.user_id) -- skips deleted accounts
     on conflict do nothing returning user_id)"};
 
 } // namespace

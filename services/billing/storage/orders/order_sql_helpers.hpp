@@ -20,7 +20,7 @@ inline constexpr std::string_view service = "billing";
 // A purchase reads everything by key, so the plans are kept, too.
 void prefer_index_scans(db::transaction& tx);
 
-// Of a row with the columns of billing.orders and `code`: the promo code, null without one.
+// Reads a row with the columns of billing.orders and `code`: the promo code, null without one.
 order read_order(const pqxx::row& row);
 std::vector<base::uuid> read_order_ids(const pqxx::result& rows);
 
@@ -32,7 +32,6 @@ void lock_buyer_and_orders(db::transaction& tx, const base::uuid& user_id);
 // Releases the promo code uses that these orders hold.
 void release_promo_uses(db::transaction& tx, const std::vector<base::uuid>& orders);
 
-// entitlement_changed
 events::envelope entitlement_changed_event(
     const base::uuid& user_id, std::int64_t course_id, const events::cause& cause);
 

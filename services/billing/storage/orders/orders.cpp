@@ -23,7 +23,7 @@ constexpr db::statement prefer_indexes{"billing.prefer_indexes",
 constexpr db::statement select_order{"billing.select_order", R"(
     select o.*, (select code from billing.promo_codes where code_id = o.code_id) from billing.orders o where order_id = $1)"};
 
-constexpr db::statement select_order_to_change{"billing.select_order_to_change", R"(
+constexpr db::statement select_order_for_update{"billing.select_order_for_update", R"(
     select o.*, (select code from billing.promo_codes where code_id = o.code_id) from billing.orders o
     where order_id = $1 for no key update of o)"};
 
@@ -31,7 +31,7 @@ constexpr db::statement lock_orders{"billing.lock_orders",
     "select from billing.orders where user_id = $1 order by order_id for no key update"};
 
 constexpr db::statement select_is_deleted{"billing.select_is_deleted",
-    "select not exists (select from accounts.v_emails where user_id = $1) as has_left"};
+    "select not exists (select from accounts.v_emails where user_id = $1) as is_deleted"};
 
 constexpr db::statement update_email{
     "billing.update_email", "update billing.orders set email = $2 where order_id = $1 and email = ''"};
@@ -40,7 +40,7 @@ constexpr db::statement select_orders_of{"billing.select_orders_of", R"(
     select o.*, (select code from billing.promo_codes where code_id = o.code_id) from billing.orders o
     where user_id = $1 order by created_at desc, number desc)"};
 
-constexpr db::statement search_sold{"billing.search_sold", R"(
+constexpr db::statement search_seller_orders{"billing.search_seller_orders", R"(
     select o.*, (select code from billing.promo_codes where code_id = o.code_id) from billing.orders o
     where seller_id = $1 and ($2 = '' or number = $6 or accounts.search_matches(billing.email_search_key(email), $2)
         or order_id = any ($7) or product_id in (select product_id from billing.products
@@ -68,7 +68,7 @@ constexpr db::statement update_expiry{"billing.update_expiry",
     "update billing.orders set expires_at = greatest(expires_at, $2)"
     " where order_id = $1 and state = 'open' and not holds_seats"};
 
-constexpr db::statement free_uses{"billing.free_uses", R"(
+constexpr db::statement release_code_uses{"billing.release_code_uses", R"(
     with freed as (update billing.orders set reserves_promo_code = false where order_id = any ($1) and reserves_promo_code returning code_id)
     update billing.promo_codes c set redemption_count = redemption_count - f.uses
     from (select code_id, count(*) as uses from freed group by code_id) f where c.code_id = f.code_id)"};
@@ -113,7 +113,7 @@ void lock_buyer_orders(db::transaction& tx, const base::uuid& user_id)
 void release_promo_uses(db::transaction& tx, const std::vector<base::uuid>& orders)
 {
     if (!orders.empty())
-        tx.exec_deferred(free_uses, orders);
+        tx.exec_deferred(release_code_uses, orders);
 }
 
 events::envelope entitlement_changed_event(
@@ -127,8 +127,8 @@ events::envelope entitlement_changed_event(
 
 std::string format_money_neutral(const money& amount)
 {
-    const bool is_behind = amount.currency == currency::rub || amount.currency == currency::uah;
-    return format_money(amount, is_behind ? "ru" : "en");
+    const bool has_trailing_symbol = amount.currency == currency::rub || amount.currency == currency::uah;
+    return format_money(amount, has_trailing_symbol ? "ru" : "en");
 }
 
 texts::user_locale locale_of_user(db::transaction& tx, const base::uuid& user_id)
@@ -158,7 +158,7 @@ std::optional<order> find_order(db::transaction& tx, const base::uuid& order_id)
 
 bool is_buyer_deleted(db::transaction& tx, const base::uuid& user_id)
 {
-    return db::get<bool>(tx.exec(select_is_deleted, user_id)[0], "has_left");
+    return db::get<bool>(tx.exec(select_is_deleted, user_id)[0], "is_deleted");
 }
 
 void set_order_email_if_missing(db::transaction& tx, const base::uuid& order_id, const std::string& email)
@@ -168,7 +168,7 @@ void set_order_email_if_missing(db::transaction& tx, const base::uuid& order_id,
 
 order load_order_for_update(db::transaction& tx, const base::uuid& order_id)
 {
-    const auto rows = tx.exec(select_order_to_change, order_id);
+    const auto rows = tx.exec(select_order_for_update, order_id);
     if (rows.empty())
         throw site::not_found("Order not found.", "id");
     return read_order(rows[0]);
@@ -182,8 +182,8 @@ std::vector<order> list_buyer_orders(db::transaction& tx, const base::uuid& user
 std::vector<order> search_orders(db::transaction& tx, const order_search& search)
 {
     const auto query = input::parse_search_query(search.text);
-    return read_orders(tx.exec(search_sold, search.seller_id, query.words, search.state, search.before_number,
-        search.limit, query.number, query.ids, query.codes, search.product_id));
+    return read_orders(tx.exec(search_seller_orders, search.seller_id, query.words, search.state,
+        search.before_number, search.limit, query.number, query.ids, query.codes, search.product_id));
 }
 
 money amount_due(db::transaction& tx, const order& order)

@@ -113,7 +113,7 @@ struct order_input
     std::optional<std::string> renewal_consent{};
     // The renewals that the buyer was offered, as renewal_terms_key() writes them. The consent holds for these only.
     std::vector<std::string> shown_renewal_terms{};
-    std::optional<std::string> terms_version{}; // that the buyer was shown; any other is rejected
+    std::optional<std::string> terms_version{}; // as shown to the buyer; any other is rejected
 };
 
 // "month RUB 150000"
@@ -144,8 +144,8 @@ struct quote
     money full_price;
     money total; // valid only if there is no rejection
     std::optional<base::uuid> code_id{};
-    bool is_code_for_one = false; // of several items
-    bool is_code_full = false;    // so a use must come from an unpaid order
+    bool is_code_for_one = false; // the code discounts only one of several items
+    bool is_code_full = false;    // no use is left, so one must be taken from an unpaid order
 };
 quote quote_order(db::transaction& tx, const order_input& params);
 

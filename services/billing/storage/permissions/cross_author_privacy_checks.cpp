@@ -15,7 +15,9 @@
 namespace coursegate::billing {
 namespace {
 
-constexpr db::statement select_seen{"billing.select_seen", R"(
+// Whether the giver $2 already knows the address $1: as their own, as an account that they created, or as a buyer of
+// seller $3 or a student of the courses $4.
+constexpr db::statement select_known_recipient{"billing.select_known_recipient", R"(
     select from accounts.v_emails p where lower(p.email) = lower($1) and (p.written_by is null or p.written_by = $2)
       and ($2 in (p.made_by, 'user/' || p.user_id)
       or exists (select from billing.orders o where o.user_id = p.user_id and o.seller_id = $3)
@@ -47,7 +49,7 @@ bool allow_gift_recipient_lookup(db::transaction& tx, const site::actor& by, con
     load_managed_seller(tx, rights, product->seller_id);
     require_gift_permission(viewer, *product);
     const auto with_students = site::rights_of(viewer, right::students).viewable_courses();
-    if (!tx.exec(select_seen, email, by.principal, product->seller_id, with_students).empty())
+    if (!tx.exec(select_known_recipient, email, by.principal, product->seller_id, with_students).empty())
         return true;
     tx.exec(lock_giver, by.principal);
     if (tx.exec(insert_lookup, by.principal, max_gift_lookups_per_day).affected_rows() == 0)

@@ -95,20 +95,20 @@ void authorize_removed_items(db::transaction& tx, const site::visitor& viewer, c
 }
 
 // Whether buyers may get more for the same money than before.
-bool expands_access(const product& now, const product& before)
+bool expands_access(const product& after, const product& before)
 {
     const auto was_included = [&](const content& entry) {
         return std::ranges::count(before.contents, entry) > 0;
     };
-    return !std::ranges::all_of(now.contents, was_included) ||
-           (requires_passed_lessons(before.unlock_mode) && !requires_passed_lessons(now.unlock_mode)) ||
-           std::tie(now.term, now.days, now.until) != std::tie(before.term, before.days, before.until);
+    return !std::ranges::all_of(after.contents, was_included) ||
+           (requires_passed_lessons(before.unlock_mode) && !requires_passed_lessons(after.unlock_mode)) ||
+           std::tie(after.term, after.days, after.until) != std::tie(before.term, before.days, before.until);
 }
 
-bool increases_capacity(const product& now, const product& before)
+bool increases_capacity(const product& after, const product& before)
 {
-    return (before.capacity && (!now.capacity || *now.capacity > *before.capacity)) ||
-           (before.shares_capacity_with && now.shares_capacity_with != before.shares_capacity_with);
+    return (before.capacity && (!after.capacity || *after.capacity > *before.capacity)) ||
+           (before.shares_capacity_with && after.shares_capacity_with != before.shares_capacity_with);
 }
 
 bool is_price_lowered(const money& price, const product& before)
@@ -221,25 +221,26 @@ void authorize_and_save_product(
     tx.exec(lock_discounts, product.seller_id);
     const auto before = find_product(tx, product.product_id);
     save_product(tx, by, product);
-    // With contents and term as they are stored.
-    const auto now = find_product(tx, product.product_id).value();
-    const bool grants_more = !before || expands_access(now, *before);
+    // Read the product back, because saving normalizes its contents and term.
+    const auto after = find_product(tx, product.product_id).value();
+    const bool grants_more = !before || expands_access(after, *before);
     const bool is_back_on_sale =
-        before && before->state != product_state::on_sale && now.state == product_state::on_sale;
+        before && before->state != product_state::on_sale && after.state == product_state::on_sale;
     if (before)
         authorize_removed_items(tx, viewer, *before);
     const bool may_discount = has_shop_permission(viewer, shop, right::large_codes);
     const auto codes = list_promo_codes(tx, product.seller_id);
-    for (const auto& price : now.prices) {
+    for (const auto& price : after.prices) {
         const bool is_cheaper = grants_more || is_price_lowered(price, *before);
-        if ((is_cheaper || is_back_on_sale || increases_capacity(now, *before)) &&
-            site::is_nominal_price(price) && !can_grant_free_access(viewer, now))
+        if ((is_cheaper || is_back_on_sale || increases_capacity(after, *before)) &&
+            site::is_nominal_price(price) && !can_grant_free_access(viewer, after))
             throw validation_error("prices",
                 msg("This price makes the product free or nearly free. Ask the shop owner for permission."));
-        // A percentage for all products takes the same share of any price, as its maker meant.
+        // A percentage for all products takes the same share of any price, as its creator intended, so it needs no new
+        // permission.
         const auto gives_away = [&](const promo_code& code) {
             return code.is_enabled && (!code.until || *code.until > base::now()) &&
-                   discounts_over_half(code, now, price) &&
+                   discounts_over_half(code, after, price) &&
                    (code.amount_off ? is_cheaper : code.product_id && grants_more);
         };
         if (!may_discount && std::ranges::any_of(codes, gives_away))
@@ -247,8 +248,8 @@ void authorize_and_save_product(
                 msg("An existing promo code would reduce this price by more than 50%. Ask the shop owner for "
                     "permission."));
         for (const auto& c : codes)
-            if (gives_away(c) && makes_almost_free(c, now, price))
-                authorize_giveaway(viewer, now, "prices");
+            if (gives_away(c) && makes_almost_free(c, after, price))
+                authorize_giveaway(viewer, after, "prices");
     }
 }
 

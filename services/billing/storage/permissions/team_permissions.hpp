@@ -40,7 +40,7 @@ void hide_large_discount_code(const site::visitor& viewer, const seller& shop, o
 
 // As save_promo_code() and save_product(), after the checks of the visitor's permissions. The checks lock the seller,
 // so that a code and a price that change at the same time are compared. They throw `request_error` naming "percent",
-// "less.amount" or "prices".
+// "amount_off.amount" or "prices".
 void authorize_and_save_code(
     db::transaction& tx, const site::actor& by, const site::visitor& viewer, const promo_code& code);
 void authorize_and_save_product(

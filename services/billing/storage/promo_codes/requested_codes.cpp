@@ -8,10 +8,11 @@
 namespace coursegate::billing {
 namespace {
 
-// The event and the timer may meet.
+// The event handler and the timer may process the same request at once.
 constexpr db::statement lock_code_request{"billing.lock_code_request",
     "select pg_advisory_xact_lock(hashtextextended('billing.code_request/' || $1::uuid, 0))"};
 
+// A null $1 selects all pending requests.
 constexpr db::statement select_code_requests{"billing.select_code_requests", R"(
     select r.*, p.seller_id from billing.v_requested_codes r join billing.products p using (product_id)
     where r.until > now() and coalesce(r.code_id = $1::uuid, true)

@@ -21,16 +21,16 @@ namespace {
 constexpr std::chrono::hours checkout_grace_period{1};
 
 constexpr db::statement lease_due_payments{"billing.lease_due_payments", R"(
-    with due as (select payment_id, requested_at is not null as again from billing.payments
+    with due as (select payment_id, requested_at is not null as is_retry from billing.payments
         where next_check_at <= now() order by next_check_at limit $1 for update skip locked),
       taken as (update billing.payments p set state = case when p.state = any ($2) then $3 else p.state end,
           requested_at = coalesce(p.requested_at, now()), poll_count = p.poll_count + 1, has_new_webhook = false,
           next_check_at = now() + interval '45 seconds', claimed_until = now() + interval '45 seconds'
-        from due where p.payment_id = due.payment_id returning p.*, due.again)
-    select t.payment_id, t.provider_idempotency_key, t.requested_at, t.again, coalesce(t.provider_object_id, '') as provider_object_id, t.amount,
+        from due where p.payment_id = due.payment_id returning p.*, due.is_retry)
+    select t.payment_id, t.provider_idempotency_key, t.requested_at, t.is_retry, coalesce(t.provider_object_id, '') as provider_object_id, t.amount,
       case when t.amount = o.total then o.quantity else 1 end as unit_count,
       t.currency, t.poll_count, o.title, o.number, o.order_id, o.user_id, billing.receipt_email(o) as email, o.expires_at, n.telegram_id, a.*,
-      o.holds_seats and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment,
+      o.holds_seats and o.state <> 'open' as should_close, t.is_prepayment, t.is_test as is_test_payment,
       t.saves_method, t.charged_method_token, (select ends_at from billing.orders
         where subscription_id = o.subscription_id and period = o.period - 1) as previous_end
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
@@ -39,16 +39,16 @@ constexpr db::statement lease_due_payments{"billing.lease_due_payments", R"(
 // The same for one payment. It runs with each purchase, so it has a plan of its own (prefer_index_scans). Change both
 // statements together. They share no SQL function: PostgreSQL would replan a data-modifying one at each call.
 constexpr db::statement lease_one_payment{"billing.lease_one_payment", R"(
-    with due as (select payment_id, requested_at is not null as again from billing.payments where payment_id = $1
+    with due as (select payment_id, requested_at is not null as is_retry from billing.payments where payment_id = $1
         and next_check_at is not null and (claimed_until is null or claimed_until < now()) for update skip locked),
       taken as (update billing.payments p set state = case when p.state = any ($2) then $3 else p.state end,
           requested_at = coalesce(p.requested_at, now()), poll_count = p.poll_count + 1, has_new_webhook = false,
           next_check_at = now() + interval '45 seconds', claimed_until = now() + interval '45 seconds'
-        from due where p.payment_id = due.payment_id returning p.*, due.again)
-    select t.payment_id, t.provider_idempotency_key, t.requested_at, t.again, coalesce(t.provider_object_id, '') as provider_object_id, t.amount,
+        from due where p.payment_id = due.payment_id returning p.*, due.is_retry)
+    select t.payment_id, t.provider_idempotency_key, t.requested_at, t.is_retry, coalesce(t.provider_object_id, '') as provider_object_id, t.amount,
       case when t.amount = o.total then o.quantity else 1 end as unit_count,
       t.currency, t.poll_count, o.title, o.number, o.order_id, o.user_id, billing.receipt_email(o) as email, o.expires_at, n.telegram_id, a.*,
-      o.holds_seats and o.state <> 'open' as is_to_close, t.is_prepayment, t.is_test as is_test_payment,
+      o.holds_seats and o.state <> 'open' as should_close, t.is_prepayment, t.is_test as is_test_payment,
       t.saves_method, t.charged_method_token, (select ends_at from billing.orders
         where subscription_id = o.subscription_id and period = o.period - 1) as previous_end
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
@@ -79,7 +79,7 @@ constexpr db::statement update_is_test{
     "billing.update_is_test", "update billing.payments set is_test = $2 where payment_id = $1"};
 
 constexpr db::statement select_may_test{
-    "billing.select_may_test", "select billing.may_pay_in_test_mode($1, $2) as may"};
+    "billing.select_may_test", "select billing.may_pay_in_test_mode($1, $2) as is_allowed"};
 
 // Each reconciliation reads the account's mode first.
 constexpr db::statement schedule_mode_refresh{"billing.schedule_mode_refresh",
@@ -89,7 +89,7 @@ constexpr db::statement schedule_payment{"billing.schedule_payment", R"(
     update billing.payments set has_new_webhook = true, poll_count = 0, next_check_at = greatest(now(), claimed_until)
     where payment_id = $1 and state <> 'succeeded')"};
 
-constexpr db::statement schedule_object{"billing.schedule_object", R"(
+constexpr db::statement schedule_by_provider_id{"billing.schedule_by_provider_id", R"(
     update billing.payments set has_new_webhook = true, poll_count = 0, next_check_at = greatest(now(), claimed_until)
     where account_id = $1 and state <> 'succeeded' and (provider_object_id = $2 or payment_id = $3))"};
 
@@ -98,7 +98,7 @@ constexpr db::statement schedule_refunds{"billing.schedule_refunds", R"(
     where state = 'sent'
       and payment_id in (select payment_id from billing.payments where account_id = $1 and provider_object_id = $2))"};
 
-constexpr db::statement insert_found{"billing.insert_found", R"(
+constexpr db::statement insert_untracked_payment{"billing.insert_untracked_payment", R"(
     insert into billing.payments
       (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key, provider_object_id, succeeded_at, is_test, created_at)
     values ($1, $2, $3, $4, $5, 'succeeded', $1, $6, now(), (select is_test from billing.provider_accounts where account_id = $3),
@@ -119,7 +119,7 @@ due_payment read_due_payment(const pqxx::row& row, const base::keyring& keys)
     request.payment_id = db::get<base::uuid>(row, "payment_id");
     request.provider_idempotency_key = db::get<base::uuid>(row, "provider_idempotency_key");
     request.first_asked_at = db::get<base::time_point>(row, "requested_at");
-    request.is_retry = db::get<bool>(row, "again");
+    request.is_retry = db::get<bool>(row, "is_retry");
     request.provider_object_id = db::get<std::string>(row, "provider_object_id");
     request.amount = read_money(row, "amount", "currency").value();
     request.quantity = db::get<int>(row, "unit_count");
@@ -131,10 +131,10 @@ due_payment read_due_payment(const pqxx::row& row, const base::keyring& keys)
     request.email = db::get<std::string>(row, "email");
     request.telegram_id = db::get_optional<std::int64_t>(row, "telegram_id");
     request.expires_at = db::get<base::time_point>(row, "expires_at");
-    request.should_close = db::get<bool>(row, "is_to_close");
+    request.should_close = db::get<bool>(row, "should_close");
     request.saves_method = db::get<bool>(row, "saves_method");
     request.saved_method = db::get_optional<std::string>(row, "charged_method_token").value_or("");
-    // Not the order's own beginning, which may be later after a restore than it was at the first attempt.
+    // Counts from the previous period's end. The order's own start may have moved later after a restore from a backup.
     request.chargeable_since =
         db::get_optional<base::time_point>(row, "previous_end").value_or(request.first_asked_at) -
         charge_lead_time;
@@ -188,7 +188,8 @@ bool record_and_check_test_mode(db::transaction& tx, const due_payment& due, con
     if (mode.is_test != due.is_test)
         tx.exec(update_is_test, due.request.payment_id, mode.is_test);
     return !mode.is_test ||
-           db::get<bool>(tx.exec(select_may_test, due.request.user_id, due.account.seller_id)[0], "may");
+           db::get<bool>(
+               tx.exec(select_may_test, due.request.user_id, due.account.seller_id)[0], "is_allowed");
 }
 
 } // namespace
@@ -226,16 +227,17 @@ void record_provider_response(db::transaction& tx, const due_payment& due, const
     }
     const auto& request = due.request;
     const auto before = db::get<payment_state>(tx.exec(lock_payment, request.payment_id).at(0), "state");
-    const auto now = response.transition ? next_state(before, *response.transition).value_or(before) : before;
+    const auto after =
+        response.transition ? next_state(before, *response.transition).value_or(before) : before;
     if (!response.is_known)
         tx.exec_deferred(update_unknown_outcome, request.payment_id, next_poll_time(due, response));
     else if (before != payment_state::succeeded && !record_and_check_test_mode(tx, due, response))
         tx.exec_deferred(update_from_response, request.payment_id, nullptr, payment_state::failed,
-            response.provider_object_id, "", "", "test_mode");
-    else if (now != payment_state::succeeded) {
-        const bool is_over = now == payment_state::cancelled || now == payment_state::failed;
+            response.provider_object_id, /*pay_url*/ "", /*payment_instructions*/ "", "test_mode");
+    else if (after != payment_state::succeeded) {
+        const bool is_over = after == payment_state::cancelled || after == payment_state::failed;
         tx.exec_deferred(update_from_response, request.payment_id,
-            is_over ? std::nullopt : next_poll_time(due, response), now, response.provider_object_id,
+            is_over ? std::nullopt : next_poll_time(due, response), after, response.provider_object_id,
             response.pay_url, response.payment_instructions, response.detail);
         if (is_over && !request.saved_method.empty())
             wake_subscription_of(tx, request.order_id);
@@ -262,8 +264,8 @@ void schedule_payment_poll(db::transaction& tx, const base::uuid& account_id, co
     if (event.provider_object_id.empty())
         return;
     // Also after a refund's webhook, because the payment's own webhook may have been lost.
-    tx.exec(
-        schedule_object, account_id, event.provider_object_id, payment_id_from_reference(event.reference));
+    tx.exec(schedule_by_provider_id, account_id, event.provider_object_id,
+        payment_id_from_reference(event.reference));
     if (!event.refund_id.empty()) {
         tx.exec(schedule_refunds, account_id, event.provider_object_id);
         schedule_reversals_poll(tx, account_id, event.provider_object_id);
@@ -275,18 +277,18 @@ void credit_untracked_payment(
     db::transaction& tx, const untracked_payment& untracked, const events::cause& cause)
 {
     const auto id = base::new_uuid();
-    const auto inserted = tx.exec(insert_found, id, untracked.order_id, untracked.account_id,
+    const auto inserted = tx.exec(insert_untracked_payment, id, untracked.order_id, untracked.account_id,
         to_string(untracked.amount.currency), untracked.amount.parts, untracked.provider_object_id,
         untracked.paid_at);
     if (inserted.empty())
         return;
-    const auto a = tx.exec(select_account, untracked.account_id)[0];
-    post_to_ledger(tx, {untracked.order_id, db::get<base::uuid>(a, "seller_id")},
-        db::get<provider_kind>(a, "provider"), payment_entries(id, untracked.amount));
+    const auto account = tx.exec(select_account, untracked.account_id)[0];
+    post_to_ledger(tx, {untracked.order_id, db::get<base::uuid>(account, "seller_id")},
+        db::get<provider_kind>(account, "provider"), payment_entries(id, untracked.amount));
     add_saved_method(tx, id, untracked.saved_method);
     if (untracked.refund_reason)
         refund_surplus_and_notify(tx, load_order_for_update(tx, untracked.order_id),
-            {false, untracked.amount.parts, *untracked.refund_reason}, cause);
+            {.refund_amount = untracked.amount.parts, .refund_reason = *untracked.refund_reason}, cause);
     else
         settle_order(tx, untracked.order_id, cause);
 }

@@ -21,6 +21,8 @@ constexpr db::statement claim_pending_receipts{"billing.claim_pending_receipts",
 constexpr db::statement delete_missing_receipt{
     "billing.delete_missing_receipt", "delete from billing.missing_receipts where receipt_id = $1"};
 
+// $2: the provider has rejected the receipt. Without that, only a receipt that has been pending for three days is
+// canceled.
 constexpr db::statement cancel_missing_receipt{"billing.cancel_missing_receipt", R"(
     update billing.missing_receipts set status = 'canceled', since = now()
     where receipt_id = $1 and status = 'pending' and ($2 or since < now() - interval '3 days'))"};

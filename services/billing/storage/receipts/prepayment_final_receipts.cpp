@@ -9,8 +9,8 @@
 namespace coursegate::billing {
 namespace {
 
-// Asks the listing, too: it may have moved while billing was down. Locks the orders, so that the next statement
-// sees each refund that is being decided.
+// Checks the listing's date too, because the event may have been moved while billing was down. Locks the orders, so
+// that the next statement sees each refund that is being decided.
 constexpr db::statement lock_due_prepayments{"billing.lock_due_prepayments", R"(
     select s.payment_id from billing.final_receipts s join billing.products p using (product_id)
     join billing.payments m using (payment_id) join billing.orders o using (order_id)
@@ -84,7 +84,8 @@ void record_provider_response(db::transaction& tx, const due_receipt& due, const
         record_credentials_error(tx, due.account.account_id, response.last_error);
     std::optional<base::time_point> next;
     if (!response.is_known)
-        next = response.next_poll_at.value_or(base::now() + next_poll_delay(due.poll_count, false));
+        next = response.next_poll_at.value_or(
+            base::now() + next_poll_delay(due.poll_count, /*is_buyer_waiting=*/false));
     const auto state = !response.is_known   ? final_receipt_state::due
                        : response.is_issued ? final_receipt_state::issued
                                             : final_receipt_state::manual;

@@ -32,7 +32,7 @@ constexpr db::statement select_disputed{"billing.select_disputed", R"(
     select order_id, currency, amount
       - coalesce((select sum(r.amount) from billing.refunds r where r.payment_id = $1), 0)::bigint
       - coalesce((select sum(d.amount) from billing.disputes d where d.payment_id = $1 and d.state <> 'won'), 0)::bigint
-      as left_of_it
+      as remaining_amount
     from billing.payments where payment_id = $1 and state = 'succeeded')"};
 
 constexpr db::statement insert_dispute{"billing.insert_dispute",
@@ -112,7 +112,7 @@ dispute open_dispute(db::transaction& tx, const site::actor& by, const base::uui
         throw site::not_found("Payment not found.", "id");
     const auto order = load_order_for_update(tx, db::get<base::uuid>(found[0], "order_id"));
     const auto undisputed =
-        read_money(tx.exec(select_disputed, payment_id)[0], "left_of_it", "currency").value();
+        read_money(tx.exec(select_disputed, payment_id)[0], "remaining_amount", "currency").value();
     if (amount.parts <= 0 || amount.parts > undisputed.parts || amount.currency != undisputed.currency)
         throw validation_error("amount", msg("The remaining balance of this payment is {amount}."),
             {{"amount", format_money_neutral(undisputed)}});

@@ -13,7 +13,7 @@
 namespace coursegate::billing {
 namespace {
 
-// Changes a running lease, so the worker that holds it leaves the payment due.
+// If a worker holds the lease, this changes its end. release_reversals then matches no row, so the payment stays due.
 constexpr db::statement schedule_reversals{"billing.schedule_reversals", R"(
     update billing.payments set reversal_poll_count = 0,
       next_reversal_check_at = case when next_reversal_check_at is null then now() else least(next_reversal_check_at, now() + interval '1 second') end
@@ -35,7 +35,7 @@ constexpr db::statement release_reversals{"billing.release_reversals",
 
 constexpr db::statement select_refunded{"billing.select_refunded", R"(
     select p.payment_id, p.order_id, p.state, a.provider, r.is_known, r.is_ours, r.is_in_progress,
-      p.amount - r.amount as left_of_it
+      p.amount - r.amount as remaining_amount
     from billing.payments p join billing.provider_accounts a using (account_id), lateral (
       select coalesce(sum(amount), 0)::bigint as amount, count(*) filter (where provider_object_id = $3) > 0 as is_known,
         count(*) filter (where state in ('decided', 'sent') and refund_id = $4) > 0 as is_ours,
@@ -170,7 +170,7 @@ void record_reversals(
     }
     std::optional<base::time_point> next;
     if (!is_done) {
-        next = base::now() + next_poll_delay(due.poll_count, false);
+        next = base::now() + next_poll_delay(due.poll_count, /*is_buyer_waiting=*/false);
         tx.wake_after_commit(std::string(reversals_topic));
     }
     tx.exec(release_reversals, due.payment.payment_id, due.lease, next);
@@ -205,7 +205,7 @@ bool record_external_refund(db::transaction& tx, const base::uuid& account_id,
     found.provider = db::get<provider_kind>(row, "provider");
     found.provider_object_id = reported.provider_object_id;
     found.parts = reported.amount->parts;
-    found.left = db::get<std::int64_t>(row, "left_of_it");
+    found.left = db::get<std::int64_t>(row, "remaining_amount");
     if (db::get<bool>(row, "is_ours") || (found.parts > found.left && db::get<bool>(row, "is_in_progress")))
         return false;
     post_external_refund_to_ledger(tx, found, cause);

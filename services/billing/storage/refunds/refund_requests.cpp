@@ -30,12 +30,13 @@ using texts::msg;
 constexpr db::statement select_request{"billing.select_request",
     "select state, reason, answer, requested_at from billing.refund_requests where order_id = $1"};
 
-// An order that also unlocks lessons is not used up by an attempt.
+// An order counts as used only if it has nothing but goods, such as exam attempts, and the buyer has used one.
 constexpr db::statement select_is_used{"billing.select_is_used", R"(
     select from billing.orders o where order_id = $1
       and not exists (select from jsonb_to_recordset(o.contents) as c(item_id uuid) where c.item_id is null)
       and exists (select from billing.v_used_goods u where u.order_id = o.order_id))"};
 
+// The listing of a cancelled event keeps its price and its end of sale, but has no start time.
 constexpr db::statement select_is_cancelled{"billing.select_is_cancelled", R"(
     select from billing.v_listings
     where item_id = $1 and amount is not null and sells_until is not null and event_starts_at is null)"};
@@ -51,7 +52,6 @@ constexpr db::statement insert_request{
 constexpr db::statement update_request{"billing.update_request",
     "update billing.refund_requests set state = $2, answer = $3 where order_id = $1"};
 
-// Authors and members who may issue refunds, and administrators who get the shop's order notifications.
 constexpr db::statement select_waiting_requests{"billing.select_waiting_requests", R"(
     select order_id, o.number, r.reason from billing.refund_requests r join billing.orders o using (order_id)
     where o.seller_id = $1 and r.state = 'requested' and o.state = 'paid' order by r.requested_at)"};
@@ -82,7 +82,7 @@ refund_request_status load_refund_request(db::transaction& tx, const order& orde
             out.left.parts -= refund.amount.parts;
             has_refund_since = has_refund_since || refund.decided_at >= requested_at;
         }
-    out.left.parts = std::min(out.left.parts, refundable_amount(tx, order).parts); // a bank may hold the rest
+    out.left.parts = std::min(out.left.parts, refundable_amount(tx, order).parts); // the rest may be disputed
     out.is_used = !tx.exec(select_is_used, order.order_id).empty();
     out.consequences = db::column<std::string>(tx.exec(select_consequences, order.order_id), "on_refund");
     const bool is_used_up = (order.ends_at && *order.ends_at <= base::now()) || out.is_used;
@@ -147,7 +147,7 @@ void approve_refund(db::transaction& tx, const site::actor& by, const base::uuid
         throw validation_error(
             "grant", msg("The amount has changed since you opened this page. Review it and try again."));
     tx.exec(update_request, order_id, refund_request_state::granted, std::string());
-    issue_refund(tx, by, {order_id, amount, true, reason});
+    issue_refund(tx, by, {.order_id = order_id, .amount = amount, .revokes_access = true, .reason = reason});
 }
 
 void decline_refund(

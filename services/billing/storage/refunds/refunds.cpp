@@ -27,7 +27,7 @@ constexpr db::statement select_refundable_balances{"billing.select_refundable_ba
     select p.payment_id, a.provider, p.amount
       - coalesce((select sum(r.amount) from billing.refunds r where r.payment_id = p.payment_id), 0)::bigint
       - coalesce((select sum(d.amount) from billing.disputes d where d.payment_id = p.payment_id and d.state <> 'won'), 0)::bigint
-      as left_of_it
+      as remaining_amount
     from billing.payments p join billing.provider_accounts a using (account_id)
     where p.order_id = $1 and p.currency = $2 and p.state = 'succeeded'
     order by p.succeeded_at desc, p.payment_id desc)"};
@@ -68,7 +68,7 @@ constexpr db::statement update_for_retry{"billing.update_for_retry",
     "update billing.refunds set state = $3, provider_idempotency_key = $2, requested_at = null, provider_object_id = null,"
     " detail = '', poll_count = 0, next_check_at = now() where refund_id = $1"};
 
-// Parts of a payment in Stars can only leave together, as the whole payment.
+// Telegram refunds Stars only in full, so all partial refunds of a payment are retried together.
 constexpr db::statement retry_star_refunds{"billing.retry_star_refunds", R"(
     update billing.refunds r set state = $3, provider_idempotency_key = gen_random_uuid(), requested_at = null,
       provider_object_id = null, detail = '', poll_count = 0, next_check_at = now()
@@ -102,7 +102,7 @@ std::vector<payment_balance> refundable_balances(
 {
     std::vector<payment_balance> out;
     for (const auto& r : tx.exec(select_refundable_balances, order_id, to_string(currency)))
-        if (const auto parts = db::get<std::int64_t>(r, "left_of_it"); parts > 0)
+        if (const auto parts = db::get<std::int64_t>(r, "remaining_amount"); parts > 0)
             out.push_back(
                 {db::get<base::uuid>(r, "payment_id"), db::get<provider_kind>(r, "provider"), parts});
     return out;

@@ -1,8 +1,8 @@
 // billing.refunds: refunds to buyers. The row is committed before the provider is called. After a crash between the
 // commit and the call, or between the response and storing it, the call is retried with the same key.
 //
-// A fully refunded order is closed, however many refunds that took. Telegram refunds Stars only in full, so parts that
-// are owed anyway leave together once they add up to the payment.
+// A fully refunded order is closed, however many refunds that took. Telegram refunds Stars only in full, so partial
+// refunds wait, and are sent together once they add up to the payment.
 #pragma once
 
 #include "clients/payment_provider.hpp"

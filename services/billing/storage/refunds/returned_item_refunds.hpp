@@ -14,8 +14,8 @@
 namespace coursegate::billing {
 
 // Marks `quantity` more items as returned, and refunds `percent` of their share of the money that the order has left.
-// The last item closes the order. Throws `request_error` naming "pieces" if the order is not paid, or has fewer items
-// left.
+// The last item closes the order. Throws `request_error` naming "unit_count" if the order is not paid, or has fewer
+// items left.
 void refund_items(db::transaction& tx, const site::actor& by, const base::uuid& order_id, int quantity,
     const std::string& reason, int percent = 100);
 // The same, but also throws for a part of an order in Stars, whose money Telegram would not send.

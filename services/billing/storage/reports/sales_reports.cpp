@@ -12,6 +12,8 @@ BOOST_DESCRIBE_STRUCT(ledger_entry_view, (),
 
 namespace {
 
+// $11 applies the period from $2 to $3 to the order's payment date, and not to the entry's own date. So does $9 in
+// select_sums.
 constexpr db::statement select_entries{"billing.select_entries", R"(
     select l.entry_id, l.transaction_key, l.account, l.provider, l.currency, l.amount,
       l.order_id, o.number, o.title, o.email, l.at, o.tracking_tag, o.is_test,

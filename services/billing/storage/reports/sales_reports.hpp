@@ -43,7 +43,7 @@ struct ledger_entry_view
     base::time_point at{};
     std::optional<int> quantity{}; // items bought or refunded; none for a partial refund of an amount
     std::string tracking_tag{};    // of the order
-    bool is_test = false;          // the order
+    bool is_test = false;          // of the order
 };
 // The newest first; `before_id`: only entries with a smaller entry_id.
 std::vector<ledger_entry_view> list_ledger_entries(

@@ -14,7 +14,7 @@ namespace coursegate::billing {
 // The audit log target for a seller's object, prefixed so that the seller's staff see it: "course/5/order/42".
 std::string seller_audit_target(db::transaction& tx, const base::uuid& seller_id, const std::string& suffix);
 
-// Of a row with the columns of billing.provider_accounts.
+// Reads a row with the columns of billing.provider_accounts.
 provider_account read_provider_account(const pqxx::row& stored, const base::keyring& keys);
 
 // Nothing where `amount_column` is null.

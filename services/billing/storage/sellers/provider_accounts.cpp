@@ -38,7 +38,8 @@ constexpr db::statement upsert_account{"billing.upsert_account", R"(
       webhook_secret_ciphertext = excluded.webhook_secret_ciphertext, is_test = excluded.is_test, issues_receipts = excluded.issues_receipts,
       renewal = excluded.renewal, secret_changed_at = case when $14 then now() else provider_accounts.secret_changed_at end)"};
 
-// Calls with the former key have backed off to an hour. A locked row is being worked on.
+// Makes the account's payments and refunds due now, because calls with the old key have backed off to an hour. Skips
+// locked rows, which a worker is handling.
 constexpr db::statement resume_polls{"billing.resume_polls", R"(
     with resumed as (update billing.payments set next_check_at = greatest(now(), claimed_until)
       where payment_id = any (array(select payment_id from billing.payments
@@ -53,7 +54,7 @@ constexpr db::statement update_renewal_rejected{"billing.update_renewal_rejected
 constexpr db::statement update_mode{"billing.update_mode",
     "update billing.provider_accounts set is_test = $3, issues_receipts = $4 where account_id = $1 and checked_at = $2"};
 
-constexpr db::statement update_is_on{"billing.update_is_on",
+constexpr db::statement update_account_enabled{"billing.update_account_enabled",
     "update billing.provider_accounts set is_enabled = $2 where account_id = $1 returning seller_id, provider"};
 
 constexpr db::statement update_last_error{"billing.update_last_error",
@@ -191,7 +192,7 @@ void save_provider_account(
 void set_account_enabled(
     db::transaction& tx, const site::actor& by, const base::uuid& account_id, bool is_enabled)
 {
-    const auto found = tx.exec(update_is_on, account_id, is_enabled);
+    const auto found = tx.exec(update_account_enabled, account_id, is_enabled);
     if (found.empty())
         throw site::not_found("Payment account not found.", "id");
     const auto target = account_audit_target(

@@ -43,7 +43,7 @@ constexpr db::statement select_staff_to_notify{"billing.select_staff_to_notify",
     where billing.can_manage_shop(user_id, $1, array['sales', $2::text]))"};
 
 // A day begins at seven in the evening. What was earned in each currency is a row, and the free orders are
-// another, without a currency. Those who hear of each payment get only that one.
+// another, without a currency. Staff who are notified of each payment get only the row of free orders.
 constexpr db::statement claim_due_digests{"billing.claim_due_digests", R"(
     with before as (
         select n.seller_id, n.user_id, s.locale, n.notified_until, n.frequency

@@ -26,9 +26,9 @@ struct seller_terms
     std::string offer;      // offer, refunds and privacy: Markdown, or one URL
     std::string refunds;    // may be empty if there is a refund schedule
     std::string privacy;
-    // The refund schedule: within so many days after payment, ascending,.
+    // The refund schedule: each tier has a number of days after payment, in ascending order, and a percentage.
     std::vector<std::int64_t> refund_tier_days{};
-    std::vector<std::int64_t> refund_tier_percents{}; // this percentage is refunded
+    std::vector<std::int64_t> refund_tier_percents{};
 
     // The percentage for a buyer who asks `after` the payment: 0 past the refund schedule; nothing without a refund
     // schedule.
@@ -43,7 +43,7 @@ std::optional<seller_terms> find_seller_terms(
 void save_seller_terms(
     db::transaction& tx, const site::actor& by, const base::uuid& seller_id, seller_terms params);
 
-// Whether the seller has to give terms before a product goes on sale. Sellers who are older than the terms
+// Whether the seller has to give terms before a product goes on sale. Sellers who signed up before terms were required
 // need not.
 bool needs_seller_terms(db::transaction& tx, const base::uuid& seller_id);
 

@@ -44,7 +44,7 @@ constexpr db::statement insert_sold_courses{"billing.insert_sold_courses", R"(
     on conflict (course_id) do update set seller_id = excluded.seller_id, added_at = now()
       where seller_courses.added_at < (select transferred_at from catalog.v_course_titles t where t.course_id = excluded.course_id))"};
 
-constexpr db::statement update_for_buyers{"billing.update_for_buyers", R"(
+constexpr db::statement update_paywall{"billing.update_paywall", R"(
     update billing.seller_courses
     set purchase_required_since = case when $2::boolean then coalesce(purchase_required_since, now()) end, free_lessons = free
     from (select array(select distinct lesson_id from learning.v_structure
@@ -187,7 +187,7 @@ void set_course_paywall(db::transaction& tx, const site::actor& by, const site::
     if (found.empty())
         throw site::not_found("This course has no seller.", "course");
     const auto before = load_managed_seller(tx, rights, db::get<base::uuid>(found[0], "seller_id"));
-    const auto changed = tx.exec(update_for_buyers, course_id, requires_purchase, free_lessons);
+    const auto changed = tx.exec(update_paywall, course_id, requires_purchase, free_lessons);
     if (changed.empty())
         return;
     const auto& was = *std::ranges::find(before.courses, course_id, &sold_course::course_id);

@@ -1,7 +1,7 @@
 // Quotas on the rows that a seller or a buyer may add. Private to storage/.
 //
-// Call each before the row is added. Each throws `request_error` (limit_reached). None takes a lock: requests at the
-// same moment may pass a limit by their number, which is small.
+// Call each before the row is added. Each throws `request_error` (limit_reached). None takes a lock: concurrent
+// requests may exceed a limit by a few rows.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"

@@ -21,7 +21,7 @@ constexpr db::statement select_own_bot{"billing.select_own_bot", R"(
     select b.name from telegram.v_bots b
       cross join lateral (select bool_or(c.seller_id = $1) as is_ours, bool_or(c.seller_id <> $1) as is_others
         from billing.v_seller_courses c where b.courses = '{}' or c.course_id = any (b.courses)) s
-    where s.is_ours and not s.is_others -- last those that no settings have any more
+    where s.is_ours and not s.is_others -- bots that no instance has configured lately come last
     order by b.last_configured_at < now() - interval '25 minutes', b.courses = '{}', b.name limit 1)"};
 
 constexpr db::statement select_gift_stars{"billing.select_gift_stars", R"(
@@ -159,7 +159,7 @@ void record_star_charge(db::transaction& tx, const events::stars_paid& event, co
 {
     const auto found = tx.exec(select_invoiced, event.payment_id, event.charge_id);
     if (found.empty())
-        return; // it is not paid, or reconciliation will find its invoice unknown
+        return; // the charge or its invoice is unknown; reconciliation reports an unknown invoice
     const auto row = found[0];
     if (db::get<bool>(row, "is_first")) {
         schedule_payment_poll(tx, event.payment_id);

@@ -11,7 +11,7 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(waitlist_status, (), (people, max_quantity, free_pieces, open_order_id))
+BOOST_DESCRIBE_STRUCT(waitlist_status, (), (people, max_quantity, free_seats, open_order_id))
 
 namespace {
 
@@ -29,18 +29,18 @@ constexpr db::statement select_user_entries{"billing.select_user_entries", R"(
 constexpr db::statement select_waitlist_status{"billing.select_waitlist_status", R"(
     select (select count(*)::int from billing.waitlist_entries where product_id = $1 and order_id is null) as people,
       least(l.max_count, (select min(greatest(1, s.max_count / s.per_piece)) from billing.product_stocks($1) s)) as max_quantity,
-      greatest(0, least(l.max_count, billing.available_seats($1, $2) - billing.seats_reserved_for_waitlist($1))) as free_pieces,
+      greatest(0, least(l.max_count, billing.available_seats($1, $2) - billing.seats_reserved_for_waitlist($1))) as free_seats,
       (select order_id from billing.orders where user_id = $2 and product_id = $1 and state = 'open'
         order by created_at desc limit 1) as open_order_id
     from billing.quantity_limit($1, $2) l)"};
 
-// So that people who join at the same moment count each other.
+// Serializes the joins, so that concurrent requests cannot exceed the limits.
 constexpr db::statement lock_waitlist{"billing.lock_waitlist",
     "select pg_advisory_xact_lock(hashtextextended('billing.line/' || $1::uuid, 0))"};
 
 constexpr db::statement count_other_entries{"billing.count_other_entries", R"(
-    select (select count(*)::int from billing.waitlist_entries where product_id = $1 and user_id <> $2) as has_product_sources,
-      (count(*) filter (where product_id <> $1))::int as of_person,
+    select (select count(*)::int from billing.waitlist_entries where product_id = $1 and user_id <> $2) as product_entries,
+      (count(*) filter (where product_id <> $1))::int as user_entries,
       count(*) filter (where product_id = $1 and user_id <> $2) > 0 as has_alias
     from billing.waitlist_entries where user_id = $2 or mailbox_id = (select mailbox_id from accounts.v_mailboxes where user_id = $2))"};
 
@@ -110,12 +110,12 @@ void require_within_waitlist_limits(db::transaction& tx, const waitlist_input& p
             msg("These seats are in demand, and you have already reserved some without paying. Pay for that order, try again tomorrow, or contact the seller."));
     tx.exec(lock_waitlist, params.product_id);
     const auto others = tx.exec(count_other_entries, params.product_id, params.user_id);
-    if (db::get<int>(others[0], "has_product_sources") >= max_waitlist_size)
+    if (db::get<int>(others[0], "product_entries") >= max_waitlist_size)
         throw waitlist_error("waitlist_full", msg("The waitlist is full. Try again later."));
     if (db::get<bool>(others[0], "has_alias"))
         throw waitlist_error("too_many_waitlists",
             msg("You are already on this waitlist with another form of your email address."));
-    if (db::get<int>(others[0], "of_person") >= max_waitlists_per_user)
+    if (db::get<int>(others[0], "user_entries") >= max_waitlists_per_user)
         throw waitlist_error(
             "too_many_waitlists", msg("You are on 20 waitlists. Leave one of them under “Purchases” first."));
 }
@@ -146,7 +146,7 @@ void join_waitlist(db::transaction& tx, const waitlist_input& params)
         return;
     if (status.open_order_id)
         throw waitlist_error("has_order", msg("You already have seats reserved in an unpaid order."));
-    if (params.quantity <= status.free_pieces)
+    if (params.quantity <= status.free_seats)
         throw waitlist_error("not_sold_out", msg("Enough seats are available. You can order them now."));
     require_within_waitlist_limits(tx, params);
     tx.exec(upsert_entry, params.product_id, params.user_id, params.quantity, to_string(params.currency),

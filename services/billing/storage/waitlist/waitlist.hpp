@@ -44,7 +44,7 @@ struct waitlist_status
 {
     int people = 0;                            // on the waitlist
     int max_quantity = 0;                      // that the person may request
-    int free_pieces = 0;                       // that the person can order at once, at most `max_quantity`
+    int free_seats = 0;                        // that the person can order at once, at most `max_quantity`
     std::optional<base::uuid> open_order_id{}; // the person's unpaid order of the product
     std::optional<waitlist_entry> entry{};
 };

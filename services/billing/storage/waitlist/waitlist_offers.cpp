@@ -71,7 +71,8 @@ constexpr db::statement select_ended_offer{"billing.select_ended_offer", R"(
 constexpr db::statement select_offer_zone{
     "billing.select_offer_zone", "select billing.product_time_zone($1) as zone"};
 
-// `row` has the columns of billing.waitlist_entries, `title` and `course_id`. `key_suffix` happens once for each waitlist position.
+// `row` has the columns of billing.waitlist_entries, `title` and `course_id`. `key_suffix` deduplicates the
+// notification until the entry is requeued.
 events::notification_requested waitlist_notification(
     const pqxx::row& row, const std::string& key_suffix, std::string_view heading, std::string_view text)
 {
@@ -90,9 +91,10 @@ void remove_from_waitlist(db::transaction& tx, const pqxx::row& row, std::string
 {
     const auto product_id = db::get<base::uuid>(row, "product_id");
     tx.exec(delete_dropped_entry, product_id, db::get<base::uuid>(row, "user_id"));
-    auto n = waitlist_notification(row, "dropped", msg("You were removed from the waitlist"), reason);
-    n.set_link("/shop/" + base::to_string(product_id), msg("Check availability"));
-    outbox::add(tx, service, n);
+    auto notification =
+        waitlist_notification(row, "dropped", msg("You were removed from the waitlist"), reason);
+    notification.set_link("/shop/" + base::to_string(product_id), msg("Check availability"));
+    outbox::add(tx, service, notification);
 }
 
 bool requeue_lapsed_offers(db::transaction& tx)

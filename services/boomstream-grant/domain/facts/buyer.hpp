@@ -21,8 +21,8 @@ struct buyer
     std::string scope = whole_group;
     std::string boom_media{}; // the video that its calls name
     buyer_state state = buyer_state::pending;
-    int boom_code_version = 0;                  // the student's at its creation; 0: the code must be replaced
-    base::time_point ends_at{};                 // the expiry that we have asked for, or will ask for
+    int boom_code_version = 0;  // the student's version when it was created; 0: replace the code
+    base::time_point ends_at{}; // the expiry that we have asked for, or will ask for
     std::optional<base::time_point> end_date{}; // the expiry that Boomstream has confirmed
 
     // Its next call, or the one in flight.

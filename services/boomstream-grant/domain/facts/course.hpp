@@ -23,11 +23,12 @@ constexpr subscription_type fallback_of(subscription_type)
     return subscription_type::unknown;
 }
 
-// Which of a course's API keys has seen a subscription (storage/courses/seen_subscriptions.hpp).
+// Which of a course's API keys has *seen* a subscription, which proves that the subscription belongs to the key's
+// project (storage/courses/seen_subscriptions.hpp).
 enum class sighting
 {
     none,
-    former_key, // Boomstream has not answered the new key yet
+    former_key, // the key was changed, and the new one has not been checked yet
     current_key,
 };
 

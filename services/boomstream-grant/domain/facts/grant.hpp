@@ -1,4 +1,4 @@
-// A grant says how far Boomstream is with one lesson of one student, in one subscription.
+// A grant tracks one student's access to one lesson's videos in one Boomstream subscription.
 #pragma once
 
 #include "domain/grant_enums.hpp"
@@ -14,7 +14,7 @@ namespace coursegate::boomstream_grant {
 inline constexpr const char* canary_source = "canary";
 
 // A buyer's scope is what its code plays. In a subscription of type single, that is one video, and the scope is the
-// video's code. In a group it is every video, and the scope is this.
+// video's code. In a group it is every video, and the scope is this constant.
 inline constexpr const char* whole_group = "*";
 
 struct lesson_key
@@ -46,15 +46,15 @@ struct grant
     std::vector<std::string> videos{}; // all of them
     std::vector<std::string> scopes{}; // each needs a buyer; empty while the course is closed for the student
     grant_cause cause = grant_cause::on_pass;
-    std::optional<std::string> entitled_by{};     // the slice with whose entitlement the grant ends
+    std::optional<std::string> entitled_by{}; // set if it ends with an entitlement: the slice that gave it
     std::optional<base::time_point> adopted_at{}; // when it stopped depending on an entitlement
     call_priority priority = call_priority::fresh;
-    std::optional<base::time_point> earliest_passed_at{}; // these three are the times of its `pass`
+    std::optional<base::time_point> earliest_passed_at{}; // these three come from its `pass` (student.hpp)
     std::optional<base::time_point> latest_passed_at{};
     std::optional<base::time_point> seen_at{};
     base::time_point queued_at{};
 
-    // How far Boomstream is. All of this follows from the buyers (plan/grant_state.hpp).
+    // The progress at Boomstream. All of this follows from the buyers (plan/grant_state.hpp).
     grant_state state = grant_state::pending;
     std::vector<std::string> playable_scopes{}; // those with a live buyer, once the grant is confirmed
     int attempts = 0;
@@ -78,7 +78,7 @@ struct grant
 
     grant_key key() const { return {{course_id, lesson_id}, subscription_code}; }
     bool is_active() const { return state != grant_state::revoked && !closing; }
-    bool is_confirmed() const { return state == grant_state::confirmed && !closing; } // and is to stay so
+    bool is_confirmed() const { return state == grant_state::confirmed && !closing; } // and not being revoked
     bool awaits_call() const { return state == grant_state::pending || state == grant_state::failed; }
 
     // A grant *has* what the student is to get, and *plays* the part of it that Boomstream has confirmed.

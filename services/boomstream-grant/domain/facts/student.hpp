@@ -65,8 +65,8 @@ struct published_verdict
 struct student_record
 {
     student_account account{};
-    call_priority priority = call_priority::fresh; // of the student's mark; fresh without one
-    bool is_for_response = false; // The plan follows a response from Boomstream, and not a mark.
+    call_priority priority = call_priority::fresh; // of the student's row in reconcile_queue, if there is one
+    bool is_for_response = false; // the plan was triggered by a response from Boomstream, not by an event
     std::map<std::int64_t, course_progress> progress{}; // by course
     std::vector<pending_request> requests{};
 

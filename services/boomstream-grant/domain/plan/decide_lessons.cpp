@@ -62,13 +62,15 @@ courses::student_status verdict_input(const plan_facts& facts, std::int64_t cour
     return student;
 }
 
-// A lesson that has waited for its module is new on that day, and the wait is no delay of ours.
+// If the lesson's module opened after the student had earned it, access dates from the opening. So the lesson is not
+// treated as backfill, and the wait is not reported as our latency.
 access_origin delay_to_lesson_start(const unlock_conditions& lesson, const access_origin& origin)
 {
     return lesson.begins_at > origin.since ? access_origin{origin.cause, *lesson.begins_at} : origin;
 }
 
-// A lesson keeps the cause of its first unlock. A video that has moved here was not earned by anything of this lesson.
+// A lesson keeps the cause of its first unlock. If that unlock came along with a video from another lesson, the cause
+// is `backfill`.
 access_origin origin_of_held(const lesson_decision& lesson)
 {
     using enum grant_cause;
@@ -81,7 +83,7 @@ access_origin origin_of_held(const lesson_decision& lesson)
     return {cause && first.lesson_id == lesson.key.lesson_id ? *cause : backfill, first.unlocked_at};
 }
 
-// `previous` is that of the lesson before this one.
+// `previous` is the origin of the preceding lesson.
 access_origin origin_of_basis(const student_record& student, const lesson_decision& lesson,
     const unlock_conditions& conditions, const access_origin& previous)
 {
@@ -160,8 +162,11 @@ void decide_course(const plan_facts& facts, const course_settings& course,
     for (std::size_t i = 0; i < verdicts.size(); ++i) {
         const auto& verdict = verdicts[i];
         const auto lesson_id = conditions[i].lesson_id;
-        lesson_decision lesson{
-            {course.id, lesson_id}, value_or_empty(held_lessons, lesson_id), verdict, {}, {}};
+        lesson_decision lesson{.key = {course.id, lesson_id},
+            .held = value_or_empty(held_lessons, lesson_id),
+            .verdict = verdict,
+            .origin = {},
+            .published = {}};
         const auto* previous = verdict.previous ? &decisions[first + *verdict.previous] : nullptr;
         const auto* entitlement = verdict.entitlement ? &student.entitlements[*verdict.entitlement] : nullptr;
 

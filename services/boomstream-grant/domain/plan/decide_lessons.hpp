@@ -16,9 +16,10 @@ struct access_origin
 {
     grant_cause cause = grant_cause::on_pass;
     base::time_point since{};
-    bool in_first_sweep = false;              // it was so before the course was connected
-    std::optional<pass> passed{};             // set if a pass was the last condition that the student met
-    std::optional<std::string> entitled_by{}; // the slice with whose entitlement the access ends
+    bool in_first_sweep = false;  // the student had earned it before the course was connected
+    std::optional<pass> passed{}; // set if a pass was the last condition that the student met
+    std::optional<std::string>
+        entitled_by{}; // set if access ends with an entitlement: the slice that gave it
 };
 
 struct lesson_decision

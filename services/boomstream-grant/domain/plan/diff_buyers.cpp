@@ -30,7 +30,7 @@ void discard_waiting_buyer(scope_buyers& buyers, buyer_changes& changes)
 
 void transfer_to_course(buyer& existing, std::int64_t course_id, buyer_changes& changes)
 {
-    // The outcome of a call in flight concerns the former key.
+    // A buyer with a call in flight stays, because the response would be attributed to the new course's key.
     if (!existing.is_in_flight() && existing.course_id != course_id)
         changes.new_courses[existing.buyer_id] = existing.course_id = course_id;
 }
@@ -43,12 +43,13 @@ void reopen_closing_buyer(
         (buyers.incoming && (buyers.incoming->is_in_flight() || buyers.incoming->is_uncertain)))
         return;
     const auto reusable = std::ranges::find_if(buyers.closing, [&](const buyer& closing) {
-        const auto is_in_same_course = [&](const wanted_grant* user) {
-            return user->row.course_id == closing.course_id;
+        const auto is_in_same_course = [&](const wanted_grant* served) {
+            return served->row.course_id == closing.course_id;
         };
         return !closing.is_in_flight() && !closing.is_uncertain &&
                closing.boom_code_version == code_version &&
-               (wanted_buyer.keys.is_verified || std::ranges::any_of(wanted_buyer.users, is_in_same_course));
+               (wanted_buyer.keys.is_verified ||
+                   std::ranges::any_of(wanted_buyer.served_grants, is_in_same_course));
     });
     if (reusable == buyers.closing.end())
         return;
@@ -88,14 +89,14 @@ void reschedule_waiting_buyer(const plan_facts& facts, const wanted_buyer& wante
 buyer make_buyer(const plan_facts& facts, const scope_key& key, const wanted_buyer& wanted_buyer,
     call_priority priority, const base::uuid& buyer_id)
 {
-    const auto& first_user = wanted_buyer.keys.added_for->row;
+    const auto& first_grant = wanted_buyer.keys.added_for->row;
     return {.buyer_id = buyer_id,
-        .course_id = first_user.course_id,
+        .course_id = first_grant.course_id,
         .subscription_code = key.subscription,
         .scope = key.scope,
-        .boom_media = key.scope == whole_group ? first_user.boom_media : key.scope,
+        .boom_media = key.scope == whole_group ? first_grant.boom_media : key.scope,
         .boom_code_version = facts.student.account.boom_code_version,
-        .ends_at = *expiry_of(facts, wanted_buyer, first_user.course_id),
+        .ends_at = *expiry_of(facts, wanted_buyer, first_grant.course_id),
         .priority = priority,
         .due_at = facts.now};
 }
@@ -104,7 +105,8 @@ void provide_buyer(const plan_facts& facts, const scope_key& key, const wanted_b
     const id_source& new_id, scope_buyers& buyers, buyer_changes& changes)
 {
     const int code_version = facts.student.account.boom_code_version;
-    // A course that may never make its call must not hold up another with the same video.
+    // An unsent buyer is discarded if its code is outdated or its course may no longer add it. So a course with a
+    // broken key cannot block another course that has the same video.
     if (has_waiting_buyer(buyers) && (buyers.incoming->boom_code_version != code_version ||
                                          !wanted_buyer.keys.callers.contains(buyers.incoming->course_id)))
         discard_waiting_buyer(buyers, changes);
@@ -143,12 +145,12 @@ void remove_buyers(const wanted_buyer& wanted_buyer, scope_buyers& buyers, buyer
         discard_waiting_buyer(buyers, changes);
 }
 
-// The calls for new grants go out in the order of their lessons. A date unlocks a lesson for a whole cohort, and a
-// purchase unlocks a whole course, of which the buyer waits only for the first lesson. Such calls give way to others.
+// Sorts the new buyers in the order of their lessons, and ranks as bulk work those for which nobody is waiting right
+// now: a lesson that a date unlocks for a whole cohort, and all lessons of a purchase but the first.
 void order_new_buyers(const wanted_buyer_map& wanted_buyers, std::vector<new_buyer>& added)
 {
     const auto new_grants_of = [&](const new_buyer& added_buyer) {
-        return wanted_buyers.at({added_buyer.row.subscription_code, added_buyer.row.scope}).users |
+        return wanted_buyers.at({added_buyer.row.subscription_code, added_buyer.row.scope}).served_grants |
                std::views::filter(&wanted_grant::is_new);
     };
     std::ranges::stable_sort(added, {}, [&](const new_buyer& added_buyer) {
@@ -177,7 +179,7 @@ buyer_changes diff_buyers(
     buyer_changes changes;
     for (const auto& [key, target] : wanted_buyers) {
         auto buyers = value_or_empty(facts.student.buyers, key);
-        const bool is_needed = !target.users.empty();
+        const bool is_needed = !target.served_grants.empty();
         if (is_needed)
             provide_buyer(facts, key, target, new_id, buyers, changes);
         else

@@ -19,7 +19,7 @@ struct new_buyer
     call_rank rank = call_rank::normal;
 };
 
-// For a buyer that waits for its call.
+// A change to the call of a buyer that has not been sent yet.
 struct buyer_reschedule
 {
     base::uuid buyer_id{};
@@ -36,13 +36,13 @@ struct buyer_changes
     std::map<base::uuid, call_priority> closed; // Boomstream is to delete them
     std::vector<base::uuid> reopened;           // needed again before their deletion was sent
     std::vector<buyer_reschedule> rescheduled;
-    std::map<base::uuid, std::int64_t> new_courses; // whose key their calls use from now on
+    std::map<base::uuid, std::int64_t> new_courses; // the course whose API key their calls use from now on
     std::map<base::uuid, base::time_point> new_expiries;
 
     buyer_map after;                    // the student's buyers once all this is stored
-    std::set<scope_key> closing_scopes; // those with a code that should stop, and may still play
+    std::set<scope_key> closing_scopes; // revoked, but Boomstream may not have deleted their buyers yet
 
-    // Whether a code of the grant should stop, and may still play.
+    // Whether Boomstream may still have a buyer of the grant that is to be deleted.
     bool awaits_deletion(const grant& row) const
     {
         return std::ranges::any_of(row.scopes, [&](const std::string& scope) {

@@ -25,7 +25,8 @@ grant with_usable_scopes(const wanted_grant& wanted_grant, const wanted_buyer_ma
 {
     auto row = wanted_grant.row;
     std::erase_if(row.scopes, [&](const std::string& scope) {
-        return std::ranges::count(buyers.at({row.subscription_code, scope}).users, &wanted_grant) == 0;
+        return std::ranges::count(buyers.at({row.subscription_code, scope}).served_grants, &wanted_grant) ==
+               0;
     });
     return row;
 }

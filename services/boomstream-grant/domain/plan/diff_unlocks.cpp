@@ -17,7 +17,8 @@ bool subsumes(const unlock& recorded, const unlock& earned)
                (recorded.basis != reason::entitled || earned.basis == reason::entitled));
 }
 
-// If it is not, the claim of the lesson's first call marks its unlocks as sent.
+// Whether new unlocks of the lesson are binding at once. Otherwise they become so when its first call is claimed
+// (storage/calls/claim_calls.cpp).
 bool is_lesson_sent(const lesson_decision& lesson, const grant_map& grants)
 {
     return std::ranges::any_of(grants_of(grants, lesson.key),
@@ -32,7 +33,7 @@ std::set<std::int64_t> record_earned(const lesson_decision& lesson, bool is_sent
     std::set<std::int64_t> still_earned;
     for (auto earned : lesson.verdict.earned) {
         earned.is_sent = is_sent;
-        // An unsent unlock stays only as it is earned now.
+        // A sent unlock may give more than is earned now. An unsent one is kept only if it gives exactly that.
         const auto recorded = std::ranges::find_if(lesson.held.unlocks, [&](const unlock& held_unlock) {
             return subsumes(held_unlock, earned) &&
                    (held_unlock.is_sent || (!is_sent && subsumes(earned, held_unlock)));

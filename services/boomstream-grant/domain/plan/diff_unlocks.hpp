@@ -1,7 +1,7 @@
 // Records why the student has each lesson, so that it stays unlocked when the rules change (decision 123).
 //
-// An unlock counts once it is sent: Boomstream has been asked for its lesson, or need not be. Until then it follows the
-// rules in both directions, so that an author can take a mistaken rule back.
+// An unlock becomes binding once it is *sent*: a call for its lesson has been claimed, or none is needed. Until then it
+// is withdrawn if the rules no longer give the lesson, so that an author can take a mistaken rule back.
 #pragma once
 
 #include "domain/plan/decide_lessons.hpp"
@@ -17,9 +17,9 @@ struct new_unlock
 struct unlock_changes
 {
     std::vector<new_unlock> added;
-    // The ids of unsent ones that count from now on, because their video has moved.
+    // The ids of unsent unlocks that become binding because their video has moved to another lesson.
     std::vector<std::int64_t> sent;
-    std::vector<std::int64_t> withdrawn; // the ids of unsent ones that are no longer earned on those terms
+    std::vector<std::int64_t> withdrawn; // the ids of unsent unlocks that the rules no longer give
 };
 
 unlock_changes diff_unlocks(

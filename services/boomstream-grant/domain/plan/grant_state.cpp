@@ -9,7 +9,7 @@ namespace {
 struct grant_buyers
 {
     std::vector<std::string> live_scopes;
-    const buyer* live = nullptr; // the one that the row names if it is live, or else any
+    const buyer* live = nullptr; // any live buyer, preferably the one that the grant names
     const buyer* in_flight = nullptr;
     const buyer* most_delayed = nullptr; // of those that wait for a call
 };
@@ -81,7 +81,7 @@ grant with_state_of_buyers(grant row, const buyer_map& buyers, base::time_point 
     const auto* waiting = row.awaits_call() ? found.most_delayed : nullptr;
     row.next_attempt_at =
         waiting && waiting->failures + waiting->unsent_count > 0 ? waiting->due_at : std::nullopt;
-    if (state != grant_state::requested) // during a retry, pages go on showing why it is needed
+    if (state != grant_state::requested) // during a retry, pages keep showing the last error
         row.provider_reason = waiting ? waiting->reason : std::nullopt;
     if (state == grant_state::confirmed && found.live) {
         row.buyer_id = found.live->buyer_id;

@@ -10,8 +10,8 @@
 // | no     | it is confirmed, and a buyer awaits deletion      | confirmed and closing |
 // | no     | otherwise                                         | revoked               |
 //
-// Only `confirmed` is remembered. It outlasts a new code, a new video, a lost buyer and a closure, so that the student is
-// told about the lesson once. `playable_scopes` says what really plays.
+// Only `confirmed` is remembered. It survives a new code, a new video, a lost buyer and a course closure, so that the
+// student is told about the lesson once. `playable_scopes` says what really plays.
 //
 // The claim of a call sets `requested` by itself (storage/calls/claim_calls.cpp). Nothing else writes a state.
 #pragma once

@@ -1,5 +1,6 @@
-// Replacing a video, or moving it to another lesson or subscription, takes nothing from a student before its successor
-// works for them. See docs/development/decisions/0110-earned-videos.md.
+// When an author replaces a video, or moves it to another lesson or subscription, the old one is *outgoing* and the new
+// one is its *successor*. A student keeps the outgoing video until the successor plays for them. See
+// docs/development/decisions/0110-earned-videos.md.
 #pragma once
 
 #include "domain/plan/decide_lessons.hpp"

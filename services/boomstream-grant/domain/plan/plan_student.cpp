@@ -17,8 +17,10 @@ std::map<lesson_key, published_verdict> changed_verdicts(
     return changed;
 }
 
-// A grant that may not use another course's buyer lacks that scope, and nothing tells us when the buyer is gone. It
-// waits as long again as it has waited so far, because a course that names a foreign subscription may wait forever.
+// A grant loses a scope while that scope's buyer belongs to another course that it may not share with
+// (shared_buyers.hpp). No event announces the end of that, so the student is planned again with exponential backoff:
+// each delay equals the time waited so far. The backoff is needed because a course that names another author's
+// subscription waits forever.
 std::optional<base::time_point> recheck_for_missing_scope(
     const wanted_grant& wanted_grant, const grant& planned_row, base::time_point now)
 {
@@ -28,9 +30,10 @@ std::optional<base::time_point> recheck_for_missing_scope(
     return now + waited + 1s;
 }
 
-// An outgoing video goes in the first plan that begins with its successor playing. Usually the successor's response
-// brings that plan. But this plan may have given the successor a buyer that exists already, and then no response comes.
-bool has_started_successor(
+// Whether this very plan may have made a replacement video playable. The old video is removed only by a plan that
+// starts with the new one playing (outgoing_videos.hpp). Normally Boomstream's response triggers that plan. But if the
+// new video uses a buyer that exists already, there is no call and no response, so the caller schedules a recheck.
+bool has_made_successor_playable(
     const plan_facts& facts, const grant_targets& targets, const grant_map& grants_after)
 {
     const auto has_new_scopes = [&](const wanted_grant& wanted) {
@@ -42,7 +45,7 @@ bool has_started_successor(
            std::ranges::any_of(targets.wanted, has_new_scopes);
 }
 
-// The earliest change that no event will announce.
+// When to plan the student again: the earliest future change that no event will announce.
 std::optional<base::time_point> next_recheck(const plan_facts& facts, const lesson_decisions& lessons,
     const grant_targets& targets, const grant_map& grants_after)
 {
@@ -60,7 +63,7 @@ std::optional<base::time_point> next_recheck(const plan_facts& facts, const less
         recheck_at(lesson.verdict.opens_at);
     for (const auto& wanted : targets.wanted)
         recheck_at(recheck_for_missing_scope(wanted, grants_after.at(wanted.row.key()), facts.now));
-    if (has_started_successor(facts, targets, grants_after))
+    if (has_made_successor_playable(facts, targets, grants_after))
         recheck_at(facts.now + 1s);
     return earliest;
 }

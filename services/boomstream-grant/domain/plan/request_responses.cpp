@@ -78,7 +78,7 @@ std::vector<request_response> respond_to_requests(const plan_facts& facts, const
         }
         const auto& recorded = facts.student.progress_in(course_id).history.requests;
         const auto request = std::ranges::find(recorded, request_id, &courses::manual_request::request_id);
-        if (request == recorded.end()) // its account has been merged, and the other one responds
+        if (request == recorded.end()) // a merge has moved it to another account, whose plan responds
             continue;
         const lesson_key key{course_id, request->lesson_id};
         responses.push_back(

@@ -23,7 +23,7 @@ course_standing standing_of(const plan_facts& facts, const wanted_grant& wanted_
     return is_paused ? course_standing::paused : course_standing::running;
 }
 
-// The first one of the best standing. `grants` is not empty.
+// `grants` must not be empty. Among equals, the first one wins.
 const wanted_grant& grant_with_best_standing(const plan_facts& facts, const wanted_grant_list& grants)
 {
     return **std::ranges::max_element(
@@ -36,7 +36,7 @@ sighting sighting_of(const plan_facts& facts, std::int64_t course_id, const scop
     return course ? value_or_empty(course->sightings, key.subscription) : sighting::none;
 }
 
-// With a key that still works.
+// Whether the course's current key has seen the subscription, and still works.
 bool has_seen(const plan_facts& facts, std::int64_t course_id, const scope_key& key)
 {
     return sighting_of(facts, course_id, key) == sighting::current_key && !has_dead_key(facts, course_id);
@@ -83,22 +83,22 @@ bool may_use(
 // --- Whose key it uses ---
 
 void choose_callers(
-    const plan_facts& facts, const scope_key& key, const wanted_grant_list& users, key_choice& keys)
+    const plan_facts& facts, const scope_key& key, const wanted_grant_list& served_grants, key_choice& keys)
 {
-    const auto urgency = [](const wanted_grant* user) {
-        return std::pair(user->retry != retry_mode::after_backoff, user->awaited_in.has_value());
+    const auto urgency = [](const wanted_grant* served) {
+        return std::pair(served->retry != retry_mode::after_backoff, served->awaited_in.has_value());
     };
-    keys.is_verified = has_any_seen(facts, users, key);
-    const auto best_standing = standing_of(facts, grant_with_best_standing(facts, users));
-    for (const auto* user : users) {
-        if (standing_of(facts, *user) != best_standing || best_standing == course_standing::expired)
+    keys.is_verified = has_any_seen(facts, served_grants, key);
+    const auto best_standing = standing_of(facts, grant_with_best_standing(facts, served_grants));
+    for (const auto* served : served_grants) {
+        if (standing_of(facts, *served) != best_standing || best_standing == course_standing::expired)
             continue;
-        keys.owners.insert(user->row.course_id);
-        if (keys.is_verified && !has_seen(facts, user->row.course_id, key))
+        keys.owners.insert(served->row.course_id);
+        if (keys.is_verified && !has_seen(facts, served->row.course_id, key))
             continue;
-        keys.callers.insert(user->row.course_id);
-        if (!keys.added_for || urgency(user) > urgency(keys.added_for))
-            keys.added_for = user;
+        keys.callers.insert(served->row.course_id);
+        if (!keys.added_for || urgency(served) > urgency(keys.added_for))
+            keys.added_for = served;
     }
 }
 
@@ -113,13 +113,14 @@ std::optional<base::time_point> time_of_revocation(
     return facts.student.progress_in(row.course_id).closed_at;
 }
 
-// A revocation counts only if it came after the keys had died. So an outage of a key takes nothing from its own students.
+// For key_choice::revoked_by_course. Only a revocation made after the other courses' keys died counts, so that a key's
+// failure alone never takes a video from that course's students.
 std::optional<std::int64_t> find_revoking_course(const plan_facts& facts, const grant_targets& targets,
-    const scope_key& key, const wanted_grant_list& users)
+    const scope_key& key, const wanted_grant_list& served_grants)
 {
     std::optional<base::time_point> latest_dead_since;
-    for (const auto* user : users) {
-        const auto& dead_since = facts.courses.at(user->row.course_id)->key_dead_since;
+    for (const auto* served : served_grants) {
+        const auto& dead_since = facts.courses.at(served->row.course_id)->key_dead_since;
         if (!dead_since)
             return std::nullopt;
         latest_dead_since = std::max(latest_dead_since, dead_since);
@@ -159,22 +160,22 @@ std::optional<std::int64_t> find_deleting_course(
 
 } // namespace
 
-wanted_grant_list allowed_users(
+wanted_grant_list allowed_grants(
     const plan_facts& facts, const scope_key& key, const wanted_grant_list& candidates)
 {
-    auto users = candidates;
-    std::erase_if(
-        users, [&](const wanted_grant* wanted) { return !may_use(facts, key, wanted->row, candidates); });
-    return users;
+    auto served_grants = candidates;
+    std::erase_if(served_grants,
+        [&](const wanted_grant* wanted) { return !may_use(facts, key, wanted->row, candidates); });
+    return served_grants;
 }
 
 key_choice choose_keys(const plan_facts& facts, const grant_targets& targets, const scope_key& key,
-    const wanted_grant_list& users)
+    const wanted_grant_list& served_grants)
 {
     key_choice keys;
-    if (!users.empty()) {
-        choose_callers(facts, key, users, keys);
-        keys.revoked_by_course = find_revoking_course(facts, targets, key, users);
+    if (!served_grants.empty()) {
+        choose_callers(facts, key, served_grants, keys);
+        keys.revoked_by_course = find_revoking_course(facts, targets, key, served_grants);
     }
     keys.deleting_course = find_deleting_course(facts, targets, key);
     return keys;

@@ -2,8 +2,9 @@
 // the answer is always that course.
 //
 // Copies of a course name the same subscription, and share buyers. But anyone can type another author's subscription
-// code. So a course shares only once it has *seen* the subscription: Boomstream has shown it to the course's own key.
-// A key that is rejected or removed is *dead*. Its course keeps what it shares, but has no say over it.
+// code. So a course shares only once it has *seen* the subscription: Boomstream has shown it to the course's own key. A
+// key that is rejected or removed is *dead*. Its course keeps using shared buyers, but cannot extend them or prevent
+// their deletion.
 #pragma once
 
 #include "domain/plan/wanted_grants.hpp"
@@ -21,29 +22,30 @@ using wanted_grant_list = std::vector<const wanted_grant*>;
 // | a buyer that is being added   | it owns it, or both courses have seen the subscription                         |
 // | a candidate that has seen it  | it has seen the subscription                                                   |
 // | none of these                 | it is the one course that tries its key now; success counts as having seen it  |
-wanted_grant_list allowed_users(
+wanted_grant_list allowed_grants(
     const plan_facts& facts, const scope_key& key, const wanted_grant_list& candidates);
 
-// A running course is preferred to a paused one, and that to one with a dead key. A course in which the student's access
-// has ended makes no call.
+// Which course's API key makes the calls for one buyer. A running course is preferred to a paused one, and that to one
+// with a dead key. A course in which the student's access has ended makes no call.
 struct key_choice
 {
-    bool is_verified = false; // the course of some user has seen the subscription
-    // The preferred ones of the users' courses; a live buyer may stay with any of them.
+    bool is_verified = false; // some course that needs the buyer has seen the subscription
+    // The most preferred of the courses that need the buyer. A live buyer may stay with any of them.
     std::set<std::int64_t> owners;
-    // The owners that may add a buyer: if it is verified, those that have seen it.
+    // The owners that may add the buyer: those that have seen the subscription, or all of them unless `is_verified`.
     std::set<std::int64_t> callers;
     // The callers' most urgent grant; a new buyer gets its course and video.
     const wanted_grant* added_for = nullptr;
 
-    // Only dead keys still need the buyer, and this course has locked the video since. So the buyer is deleted.
+    // Set if only courses with dead keys still need the buyer, and this course has revoked the video since those keys
+    // died. The buyer is then deleted with this course's key.
     std::optional<std::int64_t> revoked_by_course;
-    // A buyer of the scope has a dead key, which cannot delete it. This course's key can.
+    // Set if a buyer of the scope belongs to a course with a dead key. This course's key can delete it instead.
     std::optional<std::int64_t> deleting_course;
 };
 
 key_choice choose_keys(const plan_facts& facts, const grant_targets& targets, const scope_key& key,
-    const wanted_grant_list& users);
+    const wanted_grant_list& served_grants);
 
 bool has_dead_key(const plan_facts& facts, std::int64_t course_id);
 

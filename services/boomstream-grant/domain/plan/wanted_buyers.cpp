@@ -30,13 +30,13 @@ wanted_buyer_map wanted_buyers(const plan_facts& facts, const grant_targets& tar
     wanted_buyer_map buyers;
     for (const auto& [key, candidates] : grants_by_scope) {
         auto& wanted = buyers[key];
-        wanted.users = allowed_users(facts, key, candidates);
-        wanted.keys = choose_keys(facts, targets, key, wanted.users);
-        if (wanted.users.empty())
+        wanted.served_grants = allowed_grants(facts, key, candidates);
+        wanted.keys = choose_keys(facts, targets, key, wanted.served_grants);
+        if (wanted.served_grants.empty())
             wanted.priority = priority_of_deletion(facts, targets, key);
-        for (const auto* user : wanted.users) {
-            wanted.retry = std::max(wanted.retry, user->retry);
-            if (user->awaited_in == call_priority::fresh)
+        for (const auto* served : wanted.served_grants) {
+            wanted.retry = std::max(wanted.retry, served->retry);
+            if (served->awaited_in == call_priority::fresh)
                 wanted.priority = call_priority::fresh;
         }
     }
@@ -47,9 +47,9 @@ std::optional<base::time_point> expiry_of(
     const plan_facts& facts, const wanted_buyer& wanted_buyer, std::int64_t course_id)
 {
     std::optional<base::time_point> latest;
-    for (const auto* user : wanted_buyer.users)
-        if (has_dead_key(facts, course_id) || !has_dead_key(facts, user->row.course_id))
-            latest = std::max(latest, std::optional(user->ends_at.value_or(no_expiry_date())));
+    for (const auto* served : wanted_buyer.served_grants)
+        if (has_dead_key(facts, course_id) || !has_dead_key(facts, served->row.course_id))
+            latest = std::max(latest, std::optional(served->ends_at.value_or(no_expiry_date())));
     return latest;
 }
 

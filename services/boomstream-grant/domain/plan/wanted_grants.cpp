@@ -19,8 +19,9 @@ struct grant_terms
     call_priority priority;
 };
 
-// Nobody waits for access that is older than the course's connection, the account or the video. Nor does anybody when
-// an author's change of a rule unlocks a lesson for everybody: such students are marked as backfill.
+// A grant is backfill if nobody is waiting for it: the lesson was earned before the course was connected, the account
+// was linked or the video was attached. Lessons that an author's rule change unlocks are backfill too, because that
+// change marks its students with this priority.
 grant_terms terms_of(const plan_facts& facts, const lesson_decision& lesson, const std::string& subscription)
 {
     using enum grant_cause;
@@ -36,7 +37,7 @@ grant_terms terms_of(const plan_facts& facts, const lesson_decision& lesson, con
     return {origin.cause, is_caused_by_student ? call_priority::fresh : facts.student.priority};
 }
 
-// Its date has come, or the author has moved or removed the date.
+// Whether the previous plan kept the lesson locked only until a date, which has now come, or was moved or removed.
 bool has_waited_for_date(const student_record& student, const lesson_decision& lesson)
 {
     const auto previous_reason = courses::parse_reason(value_or_empty(student.verdicts, lesson.key).reason);
@@ -61,7 +62,8 @@ void update_cause(grant& row, const lesson_decision& lesson, grant_cause cause, 
 wanted_grant new_grant(
     const plan_facts& facts, const lesson_decision& lesson, const std::string& subscription)
 {
-    // A date is news however old the pass is, and the wait for it is no delay of ours.
+    // A lesson that a date unlocks is fresh however old the pass is. Its grant omits the times of the pass, so that the
+    // wait is not reported as our latency.
     const bool is_scheduled = has_waited_for_date(facts.student, lesson);
     const auto terms = is_scheduled ? grant_terms{lesson.origin.cause, call_priority::fresh}
                                     : terms_of(facts, lesson, subscription);
@@ -110,7 +112,7 @@ wanted_grant continued_grant(const plan_facts& facts, const lesson_decision& les
     const auto terms = terms_of(facts, lesson, existing.subscription_code);
     wanted_grant wanted{.row = existing};
     update_cause(wanted.row, lesson, terms.cause, facts.now);
-    // A response is no news about the lesson, so it makes nothing more urgent.
+    // Only an event raises a grant's priority. A plan after a response has the fresh priority merely by default.
     if (existing.awaits_call() && terms.priority == call_priority::fresh && !facts.student.is_for_response)
         wanted.row.priority = call_priority::fresh;
     if (existing.closing) // unlocked again, perhaps too late to keep its buyers
@@ -140,8 +142,8 @@ wanted_grant delivering_grant(
     auto& row = wanted.row;
     if (row.awaits_call())
         row.boom_media = first_video;
-    if (row.state != grant_state::requested)
-    { // a call in flight is about to give the student the former videos
+    // A grant whose call is in flight keeps its videos, because that call is about to unlock them.
+    if (row.state != grant_state::requested) {
         row.videos = current.videos;
         row.scopes =
             scopes_for(facts.courses.at(row.course_id)->type_of(current.subscription), current.videos);
@@ -217,7 +219,8 @@ std::vector<wanted_grant> grants_for_lesson(const plan_facts& facts, const lesso
     for (const auto& current : videos_to_deliver(course, lesson))
         grants.push_back(delivering_grant(facts, lesson, current));
 
-    // A former subscription goes as soon as its successors play, because it may unlock lessons that are locked.
+    // The grant in a former subscription is dropped as soon as the new grants play, because its code may also play the
+    // videos of locked lessons.
     const bool has_successor = !grants.empty();
     if (has_successor && std::ranges::all_of(grants, plays_all_scopes) &&
         std::ranges::none_of(course.media.at(lesson.key.lesson_id), &courses::media_part::awaits_replacement))
@@ -271,7 +274,8 @@ std::optional<revocation> revocation_of(
     if (lesson.verdict.action != access_action::revoke)
         return std::nullopt;
     auto revoked = explain_revocation(student, lesson, existing);
-    // The student never had a grant that still waits. Only a lock leaves a trace of it, for the staff who set the lock.
+    // A grant that was never sent is just deleted, unless staff have locked the lesson: they expect to see it as
+    // revoked. A grant that is revoked already changes only if its request was undone.
     const bool needs_change = existing.state == grant_state::revoked
                                   ? revoked.kind == revocation_kind::undone
                                   : !existing.awaits_call() || revoked.kind == revocation_kind::manual;

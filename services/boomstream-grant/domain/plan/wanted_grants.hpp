@@ -23,7 +23,8 @@ struct wanted_grant
 {
     grant row; // the stored row or a new one, without an id. diff_grants() gives it its state.
     std::optional<base::time_point> ends_at{}; // when the student's access to the lesson ends
-    // Set while the student waits for the lesson. Any other buyer that it needs, as for a new video, is backfill.
+    // The queue for the grant's buyers while the student waits for the lesson. Empty once it is unlocked: further
+    // buyers, such as a new video's, are backfill.
     std::optional<call_priority> awaited_in{};
     retry_mode retry = retry_mode::after_backoff;
     std::size_t position = 0;      // in grant_targets::wanted

@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t max_findings = 1000;
 constexpr int max_list_attempts = 4;
-constexpr std::chrono::minutes max_permit_wait{10}; // for a permit and a list slot
+constexpr std::chrono::minutes max_permit_wait{10}; // for the call budget and acquire_list_permit()
 constexpr std::chrono::seconds audit_poll_interval{10};
 
 // Another instance has claimed the audit.
@@ -35,19 +35,19 @@ struct comparison
 
 // Repairs what can be repaired, `max_repairs` findings at most. Throws claim_lost_error.
 void repair_within_budget(
-    db::transaction& tx, const audit_start& audit, int max_repairs, comparison& comparison_result)
+    db::transaction& tx, const audit_start& audit, int max_repairs, comparison& compared)
 {
-    comparison_result.repaired.assign(comparison_result.findings.size(), false);
+    compared.repaired.assign(compared.findings.size(), false);
     std::vector<finding> to_repair;
-    for (std::size_t i = 0;
-        i < comparison_result.findings.size() && static_cast<int>(to_repair.size()) < max_repairs; ++i)
-        if (comparison_result.findings[i].can_repair) {
-            to_repair.push_back(comparison_result.findings[i]);
-            comparison_result.repaired[i] = true;
+    for (std::size_t i = 0; i < compared.findings.size() && static_cast<int>(to_repair.size()) < max_repairs;
+        ++i)
+        if (compared.findings[i].can_repair) {
+            to_repair.push_back(compared.findings[i]);
+            compared.repaired[i] = true;
         }
     if (!to_repair.empty()) {
-        comparison_result.repairs = repair_findings(tx, to_repair, audit.course);
-        const bool has_claim = record_repairs(tx, audit.request, comparison_result.repairs);
+        compared.repairs = repair_findings(tx, to_repair, audit.course);
+        const bool has_claim = record_repairs(tx, audit.request, compared.repairs);
         if (!has_claim)
             throw claim_lost_error(); // rolls the repairs back
     }
@@ -66,7 +66,8 @@ nlohmann::json finding_json(const finding& found, const std::string& subscriptio
     return out;
 }
 
-// False: the subscription is gone, but nothing needs it.
+// Records that Boomstream has refused to list a subscription. Returns whether the audit reports it, which it does not
+// if the subscription is gone and the course no longer uses it.
 bool record_rejected_list(
     db::transaction& tx, std::int64_t course_id, const std::string& subscription, const call_error& error)
 {
@@ -78,7 +79,7 @@ bool record_rejected_list(
     return true;
 }
 
-// Longer than any step between two renewals of the claim.
+// Longer than any step between two renewals of the claim: the deadline of a buyer list, and two minutes to compare it.
 std::chrono::seconds audit_lease_duration(const worker_settings& settings)
 {
     return std::chrono::seconds(120) + std::chrono::ceil<std::chrono::seconds>(
@@ -157,19 +158,19 @@ private:
     async::task<void> compare_and_repair(const std::string& subscription,
         const std::vector<listed_buyer>& listed, base::time_point requested_at)
     {
-        const auto comparison_result = co_await context_.db.transact([&](db::transaction& tx) {
+        const auto compared = co_await context_.db.transact([&](db::transaction& tx) {
             comparison out;
-            record_subscription_problem(tx, audit_.request.course_id, subscription, "");
+            record_subscription_problem(tx, audit_.request.course_id, subscription, /*problem=*/"");
             out.findings =
                 compare_buyer_list(tx, context_.keys, audit_.course, subscription, listed, requested_at);
             repair_within_budget(tx, audit_, repairs_left_, out);
             return out;
         });
-        repairs_left_ -= comparison_result.repairs;
-        result_.repaired += comparison_result.repairs;
-        for (std::size_t i = 0; i < comparison_result.findings.size(); ++i)
-            add_finding(comparison_result.findings[i], subscription, comparison_result.repaired[i]);
-        if (comparison_result.repairs > 0)
+        repairs_left_ -= compared.repairs;
+        result_.repaired += compared.repairs;
+        for (std::size_t i = 0; i < compared.findings.size(); ++i)
+            add_finding(compared.findings[i], subscription, compared.repaired[i]);
+        if (compared.repairs > 0)
             workers_.wake_queues();
     }
 

@@ -28,8 +28,9 @@ namespace {
 
 constexpr auto passes_queue = "boomstream-grant.passes";
 constexpr auto changes_queue = "boomstream-grant.changes";
+constexpr std::size_t max_marks_per_batch = 200;
 
-// Without batches, 2 cores open 750 videos a second instead of 970.
+// Measured on 2 cores: batching raises the throughput from 750 to 970 unlocked videos a second.
 using dirty_passes = async::batcher<dirty_pass>;
 
 // Passes come in bursts: those that arrive during one commit are batched into the next.
@@ -48,8 +49,8 @@ struct on_lesson_finished
     }
 };
 
-// Accounts and enrollments come in bursts too: an import links thousands.
-// Without batches, 2 cores take 2,800 such events a second instead of 8,000.
+// Accounts and enrollments come in bursts too: an import links thousands. Measured on 2 cores: batching raises the
+// throughput from 2,800 to 8,000 such events a second.
 using dirty_students = async::batcher<dirty_student>;
 
 // A student joined, rejoined or left a course.
@@ -99,7 +100,7 @@ struct on_account_changed
     }
 };
 
-// The jobs read the catalog themselves.
+// Wakes the email probe and free video loops, which find out from the catalog what has changed.
 void wake_jobs(db::transaction& tx)
 {
     wake_email_probes(tx);
@@ -137,7 +138,7 @@ struct on_course_connected
         const events::course_connected& event, events::message_context& context) const
     {
         const int marked = co_await db.transact([&event](db::transaction& tx) {
-            // Queue rows before buyers, as in a round, to avoid deadlocks.
+            // Locks reconcile_queue rows before buyers, in the same order as reconcile_round(), to avoid deadlocks.
             const int out = mark_course_dirty(tx, event.course_id);
             delete_obsolete_findings(tx, event.course_id);
             schedule_key_probe_now(tx, event.course_id);
@@ -164,8 +165,8 @@ void subscribe(
     auto write_students = [&db](std::vector<dirty_student> all) -> async::task<void> {
         co_await db.autocommit([&all](db::transaction& tx) { mark_students_dirty(tx, all); });
     };
-    const auto passed = std::make_shared<dirty_passes>(ex, 200, write_passes);
-    const auto students = std::make_shared<dirty_students>(ex, 200, write_students);
+    const auto passed = std::make_shared<dirty_passes>(ex, max_marks_per_batch, write_passes);
+    const auto students = std::make_shared<dirty_students>(ex, max_marks_per_batch, write_students);
     subscriptions.on<events::lesson_passed>(
         passes_queue, "boomstream_grant.on_lesson_passed", on_lesson_finished<events::lesson_passed>{passed});
     subscriptions.on<events::lesson_sent_for_review>(passes_queue,

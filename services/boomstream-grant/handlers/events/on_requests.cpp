@@ -34,7 +34,7 @@ void handle_waiting_student(db::transaction& tx, const events::device_reset_requ
         reason == lesson_request::automatic_repair ? call_priority::backfill : call_priority::fresh;
     if (reason == lesson_request::awaits_grant)
         finish_buyer_request(
-            tx, event.request_id, true, "Boomstream requests for this lesson were prioritized.");
+            tx, event.request_id, /*is_done=*/true, "Boomstream requests for this lesson were prioritized.");
     else
         repair_playback(tx, event.user_id, event.course_id, *event.lesson_id, priority);
     prioritize_awaited_lessons(tx, {event.user_id});
@@ -74,16 +74,16 @@ struct on_manual_request
 
     async::task<events::verdict> operator()(const E& event, events::message_context& context) const
     {
-        const auto message = context.message_id();
+        const auto message_id = context.message_id();
         const auto expected_request = expected_record_of(event);
-        const bool is_known = co_await db.transact([&](db::transaction& tx) {
+        const bool is_recorded = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, expected_request))
                 return false;
-            if (outbox::is_first_delivery(tx, context.handler, message))
+            if (outbox::is_first_delivery(tx, context.handler, message_id))
                 receive_request(tx, event.request_id);
             return true;
         });
-        if (!is_known)
+        if (!is_recorded)
             co_return reject_unrecorded_request();
         context.log.info(expected_request.is_undone ? "request undone" : "manual request received",
             {{"request_id", event.request_id}, {"kind", base::name_of(expected_request.kind)},
@@ -106,16 +106,16 @@ struct on_audit_requested
         request.dry_run = event.dry_run;
         request.max_repairs = event.max_repairs;
         request.actor = event.actor;
-        const auto message = context.message_id();
+        const auto message_id = context.message_id();
         const recorded_request expected_request{event.request_id, work_request_kind::audit, event.course_id};
-        const bool is_known = co_await db.transact([&](db::transaction& tx) {
+        const bool is_recorded = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, expected_request))
                 return false;
-            if (outbox::is_first_delivery(tx, context.handler, message))
+            if (outbox::is_first_delivery(tx, context.handler, message_id))
                 add_audit(tx, request);
             return true;
         });
-        co_return is_known ? events::verdict::ack() : reject_unrecorded_request();
+        co_return is_recorded ? events::verdict::ack() : reject_unrecorded_request();
     }
 };
 
@@ -135,7 +135,7 @@ struct on_device_reset_requested
         request.actor = event.actor;
         const recorded_request expected_request{
             event.request_id, work_request_kind::devices, event.course_id, event.lesson_id, event.user_id};
-        const bool is_known = co_await db.transact([&](db::transaction& tx) {
+        const bool is_recorded = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, expected_request))
                 return false;
             if (!add_buyer_request(tx, request))
@@ -143,11 +143,11 @@ struct on_device_reset_requested
             if (event.lesson_id)
                 handle_waiting_student(tx, event);
             else if (renew_activations(tx, event.user_id, event.course_id) == 0)
-                finish_buyer_request(
-                    tx, event.request_id, false, "The student has no Boomstream access in this course.");
+                finish_buyer_request(tx, event.request_id, /*is_done=*/false,
+                    "The student has no Boomstream access in this course.");
             return true;
         });
-        if (!is_known)
+        if (!is_recorded)
             co_return reject_unrecorded_request();
         context.log.info(event.lesson_id ? "playback failure reported" : "more devices requested",
             {{"request_id", event.request_id}, {"user_id", event.user_id}, {"course_id", event.course_id}});
@@ -175,17 +175,18 @@ struct on_buyer_import_requested
             co_return events::verdict::dead_letter("takeover request lacks a buyer or a student");
         if (user.has_value())
             request.user_id = *user;
-        std::string skip_reason;
+        std::string refusal;
         const recorded_request expected_request{
             event.request_id, work_request_kind::takeover, event.course_id, std::nullopt, request.user_id};
-        const bool is_known = co_await db.transact([&](db::transaction& tx) {
+        const bool is_recorded = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, expected_request))
                 return false;
             if (!add_buyer_request(tx, request))
                 return true;
             if (leaves_all) {
-                const auto n = ignore_external_buyers(tx, event.course_id);
-                finish_buyer_request(tx, event.request_id, true, std::to_string(n) + " buyers were ignored.");
+                const auto ignored = ignore_external_buyers(tx, event.course_id);
+                finish_buyer_request(tx, event.request_id, /*is_done=*/true,
+                    std::to_string(ignored) + " buyers were ignored.");
                 return true;
             }
             buyer_import imported;
@@ -193,19 +194,19 @@ struct on_buyer_import_requested
             imported.user_id = *user;
             imported.keep = event.resolution == events::buyer_resolution::keep;
             imported.request_id = event.request_id;
-            skip_reason = "This course is not connected to this site.";
+            refusal = "This course is not connected to this site.";
             for (const auto& c : read_courses(tx))
                 if (c.course_id == event.course_id)
-                    skip_reason = import_external_buyer(tx, keys, c, imported);
-            finish_buyer_request(tx, event.request_id, skip_reason.empty(),
-                skip_reason.empty() ? "Buyer imported." : skip_reason);
+                    refusal = import_external_buyer(tx, keys, c, imported);
+            finish_buyer_request(
+                tx, event.request_id, refusal.empty(), refusal.empty() ? "Buyer imported." : refusal);
             return true;
         });
-        if (!is_known)
+        if (!is_recorded)
             co_return reject_unrecorded_request();
         context.log.info("external buyer resolved",
             {{"request_id", event.request_id}, {"course_id", event.course_id},
-                {"resolution", base::name_of(event.resolution)}, {"refused", skip_reason}});
+                {"resolution", base::name_of(event.resolution)}, {"refused", refusal}});
         co_return events::verdict::ack();
     }
 };

@@ -21,6 +21,7 @@ access make_test_buyer(const worker_context& context, const email_probe& probe, 
     access out;
     const auto name = probe_buyer_name(probe.course_id, probe.subscription_code);
     out.email = synthetic_email(name, context.settings.placeholder_domain);
+    // Nine digits, like a student's code. The first is 8 or 9, so the two codes differ and neither has a leading zero.
     auto digits = std::to_string(8 + number);
     for (const char byte : context.keys.hmac("address_trial", digits + name).substr(0, 8))
         digits += static_cast<char>('0' + static_cast<unsigned char>(byte) % 10);
@@ -47,9 +48,9 @@ async::task<bool> add_both_and_check_listed(call_sequence& calls, const test_buy
         });
     }
     catch (failed_call& failed) {
+        // Listing changes nothing at Boomstream, so the retry need not wait until this call's claim has expired.
         if (failed.error.code == outcome::unknown)
-            failed.error.code =
-                outcome::rejected; // a list changes nothing, so the next attempt need not wait for it
+            failed.error.code = outcome::rejected;
         throw;
     }
 }
@@ -98,7 +99,7 @@ async::task<std::optional<call_error>> run_email_probe(worker_context& context, 
         // Boomstream has generated its own code, which we cannot delete. Each further attempt might leave another.
         if (failure->code == outcome::other_code)
             probe.failures = max_probe_failures;
-        const auto wait = backoff_after_rejection(probe.failures, 0);
+        const auto wait = backoff_after_rejection(probe.failures, /*jitter=*/0);
         if (probe.failures < max_probe_failures)
             retry_in = is_unknown ? std::max(wait, context.settings.claim_duration()) : wait;
     }

@@ -50,7 +50,7 @@ async::task<void> check_subscriptions(worker_context& context, subscription_chec
     }
     if (!listed.has_value() && !listed.error().needs_person) // an empty project may be "not found", too
         co_return;
-    std::map<std::string, std::string> problems; // by subscription; empty: none
+    std::map<std::string, std::string> problems; // by subscription; an empty text clears its problem
     for (const auto& code : check.subscriptions) {
         auto is_used = [&](db::transaction& tx) { return uses_subscription(tx, check.course_id, code); };
         bool is_suspect =

@@ -9,24 +9,26 @@ namespace coursegate::boomstream_grant {
 namespace {
 
 // After a failure, or a crash before the response is stored, the device limit is requested again in 30 seconds.
-async::task<void> fetch_device_limit(worker_context& context, std::int64_t course_id, access buyer)
+async::task<void> fetch_device_limit(worker_context& context, std::int64_t course_id, access request)
 {
     auto permit = co_await context.acquire_permit(course_id, call_priority::fresh);
     if (!permit)
         co_return;
-    const auto subscription = buyer.subscription;
-    auto number = co_await context.provider.fetch_activations(std::move(buyer));
+    const auto subscription = request.subscription;
+    auto device_limit = co_await context.provider.fetch_activations(std::move(request));
     permit.reset();
-    auto failure = number.has_value() ? std::nullopt : std::optional(number.error());
+    auto failure = device_limit.has_value() ? std::nullopt : std::optional(device_limit.error());
     co_await context.throttle_after_call(course_id, failure);
-    if (!number.has_value()) {
+    if (!device_limit.has_value()) {
         log::warning("could not fetch device limit of subscription",
-            {{"subscription", subscription}, {"message", number.error().message}});
-        if (number.error().code != outcome::rejected)
+            {{"subscription", subscription}, {"message", device_limit.error().message}});
+        if (device_limit.error().code != outcome::rejected)
             co_return;
-        number = int{default_activations}; // with no devices the player would refuse these buyers forever
+        device_limit =
+            int{default_activations}; // with no devices the player would refuse these buyers forever
     }
-    co_await context.db.transact([&](db::transaction& tx) { save_device_limit(tx, subscription, *number); });
+    co_await context.db.transact(
+        [&](db::transaction& tx) { save_device_limit(tx, subscription, *device_limit); });
 }
 
 } // namespace
@@ -39,7 +41,7 @@ async::task<void> refresh_buyers(worker_context& context)
     });
     for (auto& limit : limits)
         context.tasks.spawn("device limit", [&context, limit = std::move(limit)] {
-            return fetch_device_limit(context, limit.course_id, limit.buyer);
+            return fetch_device_limit(context, limit.course_id, limit.request);
         });
 }
 

@@ -1,5 +1,5 @@
-// Serves students whose player does not start, or whose new buyer has no activations. Nothing here writes to
-// Boomstream; any change that follows becomes an ordinary due call.
+// Finishes the requests of students whose player did not start, and fetches the device limit for new buyers that have
+// no activations. Nothing here writes to Boomstream; any change that follows becomes an ordinary due call.
 #pragma once
 
 #include "handlers/workers/worker_context.hpp"

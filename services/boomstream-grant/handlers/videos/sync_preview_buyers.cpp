@@ -14,17 +14,17 @@ constexpr int preview_activations = 5;
 async::task<void> add_preview_buyer(
     call_sequence& calls, const preview_buyer& preview, const std::string& domain)
 {
-    access buyer;
-    buyer.media = preview.boom_media;
-    buyer.email = synthetic_email(preview_buyer_name(base::to_string(preview.preview_id)), domain);
-    buyer.has_alias = true;
-    buyer.hash = preview.hash;
-    buyer.ends_at = preview.ends_at;
-    const auto added = co_await calls.add_buyer(buyer);
+    access request;
+    request.media = preview.boom_media;
+    request.email = synthetic_email(preview_buyer_name(base::to_string(preview.preview_id)), domain);
+    request.has_alias = true;
+    request.hash = preview.hash;
+    request.ends_at = preview.ends_at;
+    const auto added = co_await calls.add_buyer(request);
     if (added.activations_left != 0)
         co_return;
-    buyer.activations = preview_activations; // a new buyer may begin with no devices
-    co_await calls.update_buyer(buyer);
+    request.activations = preview_activations; // a new buyer may begin with no devices
+    co_await calls.update_buyer(request);
 }
 
 } // namespace
@@ -49,7 +49,7 @@ async::task<std::chrono::microseconds> sync_next_preview_buyer(worker_context& c
             record_preview_call_done(tx, *next);
         else if (failure->code == outcome::rejected || failure->code == outcome::misconfigured)
             record_preview_call_rejected(
-                tx, *next, failure->message, backoff_after_rejection(next->claim_count, 0));
+                tx, *next, failure->message, backoff_after_rejection(next->claim_count, /*jitter=*/0));
     });
     co_return co_await finish_job(context, next->course_id, failure);
 }

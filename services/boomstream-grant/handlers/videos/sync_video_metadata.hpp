@@ -12,7 +12,8 @@ class video_metadata_sync
 {
 public:
     explicit video_metadata_sync(worker_context& context)
-        : context_(context), image_workers_({"pictures", 1, 4, true})
+        : context_(context),
+          image_workers_({.name = "pictures", .threads = 1, .queue = 4, .low_priority = true})
     {}
 
     async::task<void> start() { return image_workers_.start(); }

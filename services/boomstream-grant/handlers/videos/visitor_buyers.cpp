@@ -15,7 +15,7 @@ constexpr int visitors_activations = 1'000'000;
 constexpr int min_visitors_activations = 1000;
 constexpr int failures_until_reported = 3;
 
-// Where Boomstream states no type, the author has said that it is single.
+// If Boomstream reports no type, we trust the author's statement that the subscription is of type single.
 std::optional<free_video_problem> validate_subscription(
     const std::optional<listed_subscription>& subscription)
 {
@@ -72,20 +72,20 @@ private:
 
     async::task<void> add_buyer(const visitor_buyer& visitor)
     {
-        access buyer;
-        buyer.media = video_.boom_media;
-        buyer.email =
+        access request;
+        request.media = video_.boom_media;
+        request.email =
             synthetic_email(visitor_buyer_name(visitor.day, video_.course_id, video_.boom_media), domain_);
-        buyer.hash = base::secret(visitor.hash);
-        buyer.ends_at = visitor.ends_at;
-        buyer.activations = visitors_activations;
+        request.hash = base::secret(visitor.hash);
+        request.ends_at = visitor.ends_at;
+        request.activations = visitors_activations;
         auto listed = co_await find_listed_buyer(visitor);
         if (!listed) {
-            co_await calls_.add_buyer(buyer);
+            co_await calls_.add_buyer(request);
             listed = co_await find_listed_buyer(visitor);
         }
         if (listed && limits_devices(*listed)) {
-            co_await calls_.update_buyer(buyer);
+            co_await calls_.update_buyer(request);
             listed = co_await find_listed_buyer(visitor);
         }
         if (!listed)
@@ -99,7 +99,7 @@ private:
     async::task<void> remove_buyer(const visitor_buyer& visitor)
     {
         co_await db_.transact(
-            [&](db::transaction& tx) { set_visitor_live(tx, video_, visitor.hash, false); });
+            [&](db::transaction& tx) { set_visitor_live(tx, video_, visitor.hash, /*is_live=*/false); });
         co_await calls_.delete_buyer(base::secret(visitor.hash));
         co_await db_.transact([&](db::transaction& tx) { delete_visitor_buyer(tx, video_, visitor.hash); });
     }
@@ -138,7 +138,8 @@ async::task<std::optional<call_error>> update_visitor_buyers(worker_context& con
         co_return failure; // this says nothing about the video; it is due again when the claim expires
     if (!problem && (failure->needs_person || video.failures + 1 >= failures_until_reported))
         problem = free_video_problem::refused;
-    const auto retry_in = failure ? backoff_after_rejection(video.failures + 1, 0) : std::chrono::hours(1);
+    const auto retry_in =
+        failure ? backoff_after_rejection(video.failures + 1, /*jitter=*/0) : std::chrono::hours(1);
     co_await context.db.transact([&](db::transaction& tx) {
         record_free_video_failed(tx, video, problem, message, retry_in);
         if (is_unknown) // the call may still take effect

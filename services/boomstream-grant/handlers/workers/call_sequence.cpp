@@ -27,18 +27,18 @@ async::task<T> call_sequence::send(async::task<call_result<T>> request)
         co_return std::move(*response);
 }
 
-async::task<boomstream::granted> call_sequence::add_buyer(access buyer)
+async::task<boomstream::granted> call_sequence::add_buyer(access request)
 {
-    buyer.api_key = api_key_;
-    buyer.subscription = subscription_;
-    co_return co_await send(context_.provider.grant(std::move(buyer)));
+    request.api_key = api_key_;
+    request.subscription = subscription_;
+    co_return co_await send(context_.provider.grant(std::move(request)));
 }
 
-async::task<void> call_sequence::update_buyer(access buyer)
+async::task<void> call_sequence::update_buyer(access request)
 {
-    buyer.api_key = api_key_;
-    buyer.subscription = subscription_;
-    co_await send(context_.provider.extend(std::move(buyer)));
+    request.api_key = api_key_;
+    request.subscription = subscription_;
+    co_await send(context_.provider.extend(std::move(request)));
 }
 
 async::task<void> call_sequence::delete_buyer(base::secret hash)

@@ -33,13 +33,14 @@ async::task<std::optional<call_error>> catch_call_failure(async::task<T> steps)
 class call_sequence
 {
 public:
-    // `renew` returns false if no call may be made any more.
+    // `renew` extends the job's claim. It returns false if the claim is lost or writes are paused, and the call then
+    // fails.
     call_sequence(worker_context& context, std::int64_t course_id, call_priority priority,
         base::secret api_key, std::string subscription, std::function<bool(db::transaction&)> renew);
 
     // These two fill in the key and the subscription.
-    async::task<boomstream::granted> add_buyer(access buyer);
-    async::task<void> update_buyer(access buyer);
+    async::task<boomstream::granted> add_buyer(access request);
+    async::task<void> update_buyer(access request);
     async::task<void> delete_buyer(base::secret hash);
     async::task<std::vector<listed_buyer>> list_buyers();
     // Nullopt: the project has no such subscription.

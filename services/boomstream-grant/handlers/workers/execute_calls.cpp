@@ -39,7 +39,8 @@ void workers::start_calls(std::vector<call> calls)
 // buyers.request_deadline passes and some instance repeats the call (storage/calls/unconfirmed_calls.hpp).
 async::task<void> workers::execute_call(call claimed)
 {
-    // The call stays awaited until its outcome is stored. Its claim may expire while the database is slow.
+    // `awaited_` keeps this process from repeating the call if its claim expires while a slow database is storing the
+    // outcome.
     const auto awaited = awaited_.insert(claimed.buyer_id);
     try {
         auto result = co_await send_call(std::move(claimed));

@@ -40,7 +40,8 @@ void wake_both_queues(db::transaction& tx)
     wake_queue(tx, call_priority::backfill);
 }
 
-// A retry, the deletion of a replaced code, or an addition that has waited for a deletion.
+// Whether another call may follow this one: a retry, the deletion of a replaced code, or an addition that has waited
+// for a deletion.
 bool may_make_call_due(const call_outcome& result)
 {
     return result.error || result.call.kind != call_kind::grant || result.call.is_replacement;
@@ -62,8 +63,9 @@ round_result reconcile_round(db::transaction& tx, settings_cache& settings, cons
     const auto& courses = students.batch.courses;
     options.limiter.set_course_count(std::ranges::count_if(
         courses, [](const course_row& course) { return !course.api_key_ciphertext.empty(); }));
-    return {
-        claim_calls(tx, keys, courses, std::move(options)), students.is_full, students.has_locked_students};
+    return {.claimed = claim_calls(tx, keys, courses, std::move(options)),
+        .more_students = students.is_full,
+        .has_locked_students = students.has_locked_students};
 }
 
 key_health_changes settle_calls(db::transaction& tx, settings_cache& settings, const base::keyring& keys,

@@ -27,11 +27,11 @@ struct worker_settings
 {
     budget_settings budget;
     std::chrono::milliseconds call_deadline{10'000}; // of one call to Boomstream
-    std::chrono::milliseconds late_effect_window{
-        10'000};                           // how long after its deadline a call may take effect
+    // How long after its deadline a call may still take effect at Boomstream.
+    std::chrono::milliseconds late_effect_window{10'000};
     std::chrono::milliseconds poll{1'000}; // fallback for missed wake-ups
-    int student_batch_size = 64;           // fresh queue; backfill takes a quarter
-    int daily_audit_budget = 100;          // repairs of a daily audit
+    int student_batch_size = 64;           // students per round; a backfill round takes a quarter of that
+    int daily_audit_budget = 100;          // the most repairs that one daily audit makes
     // The pool checks for work once a second and wakes the loops. Otherwise each idle loop checks at `poll`.
     bool is_woken_by_pool = true;
     std::string placeholder_domain = default_placeholder_domain; // of made-up email addresses
@@ -56,7 +56,7 @@ public:
 
     // Stores that Boomstream has rejected the course's key.
     async::task<void> record_rejected_key(std::int64_t course_id, std::string message);
-    // A working key is stored at most every two seconds. These two remember when it was.
+    // That a key works is written to the database at most every two seconds. These two track when it was last written.
     void remember_key_health(
         const std::set<std::int64_t>& healthy_courses, const std::set<std::int64_t>& rejected_courses);
     std::set<std::int64_t> recently_healthy_courses() const;

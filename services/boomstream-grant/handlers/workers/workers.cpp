@@ -9,7 +9,8 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
-constexpr std::chrono::milliseconds lock_retry_delay{3};
+constexpr std::chrono::milliseconds lock_retry_delay{3}; // when another transaction holds a student's lock
+constexpr std::size_t max_results_per_transaction = 200;
 
 } // namespace
 
@@ -18,7 +19,7 @@ workers::workers(worker_context& context, async::loops& loops, std::function<voi
       fresh_{call_priority::fresh, loops.add("high priority", [this] { return poll_queue(fresh_); })},
       backfill_{
           call_priority::backfill, loops.add("backfill priority", [this] { return poll_queue(backfill_); })},
-      results_(context.executor, 200,
+      results_(context.executor, max_results_per_transaction,
           [this](std::vector<call_outcome> results) { return save_results(std::move(results)); },
           {.isolate_failures = true})
 {

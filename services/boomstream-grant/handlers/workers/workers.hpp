@@ -51,7 +51,7 @@ private:
     std::function<void()> on_unknown_outcome_;
     settings_cache known_courses_;
     work_queue fresh_, backfill_;
-    // Without batches, 2 cores open 270 videos a second instead of 970.
+    // Measured on 2 cores: batching raises the throughput from 270 to 970 unlocked videos a second.
     async::batcher<call_outcome> results_;
     std::multiset<base::uuid> awaited_; // buyers whose call from this process has no stored outcome yet
 };

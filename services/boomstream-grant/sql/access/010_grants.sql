@@ -19,7 +19,7 @@ create or replace view v_lesson_decision as
       case when d.reason = 'locked_manually' then r.reason end as close_reason,
       case when d.reason = 'granted_manually' then r.actor end as granted_by,
       case when d.reason = 'granted_manually' then r.reason end as grant_reason,
-      -- `reason` does not say so while a rule or a purchase unlocks the lesson, too.
+      -- Whether staff's latest request is a grant. `reason` hides that if a rule or a purchase also unlocks the lesson.
       (
         select q.kind = 'grant'
         from requests q
@@ -42,7 +42,7 @@ create or replace view v_lesson_decision as
       limit 1
     ) r on true;
 
--- accounts.v_unlocks says for whom each row counts.
+-- The unlocks as they were stored. accounts.v_unlocks says which accounts hold each of them now.
 create or replace view v_recorded_unlocks as
     select unlock_id, user_id, course_id, lesson_id, basis, stepik_user_id, request_id,
       case when not is_slice_removed then entitled_by end as entitled_by, unlocked_at, is_sent
@@ -73,7 +73,7 @@ create or replace view v_trials as
 create or replace view named_students as
     select unnest(nullif(current_setting('coursegate.named', true), '')::uuid[]) as user_id;
 
--- The buyers that lessons need which stay unlocked. A paused course adds no others.
+-- The scopes of lessons that stay unlocked because the student has had them. A paused course adds only these buyers.
 create or replace view kept_scopes as
     select user_id, subscription_code, unnest(scopes) as scope
     from grants

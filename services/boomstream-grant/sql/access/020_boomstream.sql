@@ -52,7 +52,7 @@ create or replace view v_external_buyers as
     select external_buyer_id, course_id, subscription_code, email, ends_at, is_ignored, found_at
     from external_buyers;
 
--- Students whose videos play on no further device, by course.
+-- Students who have used up their device activations, by course.
 create or replace view v_exhausted_activations as
     select b.user_id, o.course_id, b.subscription_code, b.activations_exhausted_at, b.renew,
       nullif(b.scope, '*') as boom_media
@@ -103,9 +103,9 @@ create or replace view v_buyer_hashes as
     from buyers
     where state = 'live';
 
--- Due calls that may turn out to be bulk work (storage/calls/bulk_calls.hpp). A rule change or a merge also creates
--- grants for passes, but long after they were seen. OFFSET keeps the planner from hashing all grants instead
--- of looking up one student's.
+-- Due calls that may turn out to be bulk work (storage/calls/bulk_calls.hpp). A pass is new if its grant was queued
+-- within ten minutes of it; a rule change or a merge creates grants for old passes. OFFSET keeps the planner from
+-- hashing all grants instead of looking up one student's.
 create or replace view undeferred_calls as
     select buyer_id, course_id, due_at,
       exists (

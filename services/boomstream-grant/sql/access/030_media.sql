@@ -47,8 +47,9 @@ create or replace view v_preview_buyers as
     select preview_id, is_live, hash_ciphertext, error
     from preview_buyers;
 
--- Rejected or unanswered calls that may be tried before their time (storage/calls/rejected_calls.hpp). Those of a
--- broken video wait for it. An unanswered call makes its buyer uncertain, unless the buyer is live.
+-- Rejected or unanswered calls that may be retried before their backoff ends (storage/calls/rejected_calls.hpp). Calls
+-- for a missing video are left out, because they wait until it is ready. An unanswered call makes its buyer uncertain,
+-- unless the buyer is live.
 create or replace view backed_off_calls as
     select buyer_id, course_id, requested_at
     from buyers b

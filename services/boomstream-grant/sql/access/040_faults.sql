@@ -1,8 +1,8 @@
 -- Problems at Boomstream that only a person can fix (libs/faults).
 
--- The calls that are problems of their own. Those for which a student waits need no list: catalog.waiting_students
--- finds them. The limit of the author's plan is a problem at once, because no retry gets past it. So is a change that
--- has been failing for two minutes and leaves an old code working.
+-- The failing calls that are reported as problems: at once, those that hit the buyer limit of the author's Boomstream
+-- plan, because no retry can help; after two minutes, those that leave an old code working. Calls for which a student
+-- waits are reported by catalog.waiting_students instead.
 create or replace view unconfirmed_calls as
     select kind, course_id, user_id, since, reason, subscription_code, scope
     from (

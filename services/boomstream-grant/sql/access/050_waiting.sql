@@ -64,8 +64,9 @@ create or replace view v_undelivered_videos as
         where (d.user_id, d.course_id, d.lesson_id) = (g.user_id, g.course_id, g.lesson_id)
       );
 
--- Has a row if this daemon has done nothing for five minutes, or has left a change that long for which a student may be
--- waiting. It counts each video's students every minute, but only while it can receive events.
+-- Has a row if this daemon seems to have stopped: all its per-video student counts are five minutes overdue, or a
+-- student has been in the fresh queue for that long. It updates the counts every minute, but only while it can receive
+-- events.
 create or replace view v_stopped_unlocking as
     select true as is_stopped
     where (select bool_and(is_count_stale) from v_video_statuses)

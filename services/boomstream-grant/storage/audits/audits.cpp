@@ -33,7 +33,7 @@ constexpr db::statement insert_audit{"access.insert_audit", R"(
     values ($1, $2, $3, $4, $5)
     on conflict do nothing)"};
 
-constexpr db::statement insert_daily{"access.insert_daily", R"(
+constexpr db::statement insert_daily_audits{"access.insert_daily_audits", R"(
     insert into audits (request_id, course_id, dry_run, max_repairs, actor, scheduled_date)
     select gen_random_uuid(), c.course_id, true, 0, 'daily audit', current_date
     from catalog.v_courses c
@@ -75,7 +75,7 @@ constexpr db::statement claim_audit{"access.claim_audit", R"(
       a.scheduled_date is not null as daily,
       a.claim_count, a.repaired)"};
 
-constexpr db::statement renew{"access.renew", R"(
+constexpr db::statement extend_audit_claim{"access.extend_audit_claim", R"(
     update audits
     set claimed_until = now() + $2::bigint * interval '1 second'
     where request_id = $1 and state = 'running' and claim_count = $3)"};
@@ -106,7 +106,10 @@ constexpr db::statement select_subscriptions{"access.select_subscriptions", R"(
 
 constexpr db::statement read_clock{"access.read_clock", "select clock_timestamp() as at"};
 
-// An empty list of a foreign subscription must neither name nor repair its buyers. $5 is the digest of the key.
+// Includes other courses' buyers only if this course's key has seen the subscription. Otherwise an author could name
+// somebody else's subscription, get an empty list, and have the audit report and "repair" that author's buyers. An
+// `ends_at` of -infinity turns off the expiry check. $1 subscription, $2 when the list was requested, $3 course, $4 the
+// course's expiry, $5 the digest of its key.
 constexpr db::statement select_local_buyers{"access.select_local_buyers", R"(
     select buyer_id, user_id, state, hash_ciphertext,
       request_deadline is null and settled_at < $2 as is_settled,
@@ -117,7 +120,7 @@ constexpr db::statement select_local_buyers{"access.select_local_buyers", R"(
         when course_id <> $3 or extend then '-infinity'
         when own.access_until is null then $4::timestamptz
         else ends_at
-      end as ends_at -- with an own end, the end that reconcile() has given the buyer
+      end as ends_at -- a student with a personal expiry: the date that the plan has given the buyer
     from buyers
     left join accounts.v_student_expiries own using (user_id, course_id)
     where subscription_code = $1
@@ -130,7 +133,7 @@ constexpr db::statement select_local_buyers{"access.select_local_buyers", R"(
         )
       ))"};
 
-constexpr db::statement take_slot{"access.take_slot", R"(
+constexpr db::statement take_list_permit{"access.take_list_permit", R"(
     insert into subscription_lists as l (subscription_code, next_at)
     values ($1, now() + interval '5 seconds')
     on conflict (subscription_code) do update
@@ -161,8 +164,9 @@ constexpr db::statement extend_buyers{"access.extend_buyers", R"(
         end
     where buyer_id = any($1::uuid[]) and state = 'live' and request_deadline is null)"};
 
-// Deletes again a buyer that we deleted and Boomstream still lists, unless the same student has become a
-// buyer with that code again. The key of course $2 has listed it, while its own course may have left the project.
+// Deletes again a buyer that we deleted and Boomstream still lists, unless the same student has become a buyer with
+// that code again. The buyer moves to course $2, whose key has just listed it, because its own course may use another
+// project by now.
 constexpr db::statement close_again{"access.close_again", R"(
     update buyers b
     set state = 'closing',
@@ -183,7 +187,7 @@ constexpr db::statement close_again{"access.close_again", R"(
 
 // $1 request, $2 missing buyers, $3 extra buyers, $4 wrong expiries, $5 repairs, $6 findings, $7 why the
 // audit failed or null, $8 the number of the claim
-constexpr db::statement finish{"access.finish", R"(
+constexpr db::statement save_audit_result{"access.save_audit_result", R"(
     update audits
     set state = case when $7::text is null then 'done' else 'failed' end,
         missing = $2,
@@ -260,15 +264,16 @@ constexpr db::statement delete_gone_finding{"access.delete_gone_finding", R"(
     delete from audit_findings
     where course_id = $1 and kind = 'subscription_gone' and subscription_code = $2)"};
 
-// Records the repairs that exceeded the budget. The next audit continues them; a person may request that
-// audit at once.
+// Records how many missing buyers are left unrepaired. The next audit continues with them, and staff may request it at
+// once.
 constexpr db::statement record_missing{"access.record_missing", R"(
     insert into audit_findings (course_id, kind, buyers)
     values ($1, 'buyers_missing', $2)
     on conflict (course_id, kind, subscription_code) do update
     set buyers = excluded.buyers)"};
 
-// A repair that did not last is not believed a second time, until an audit finds the buyer. $2: the audit
+// Counts the buyers that audit $2 has found missing although a repair had added them within the last three days. They
+// stay reported as missing until an audit finds them in the list.
 constexpr db::statement count_lost_again{"access.count_lost_again", R"(
     select count(*)::int as buyers
     from buyers b
@@ -307,15 +312,15 @@ void add_audit(db::transaction& tx, const audit_request& request)
 
 void add_daily_audits(db::transaction& tx)
 {
-    if (tx.exec(insert_daily).affected_rows() > 0)
+    if (tx.exec(insert_daily_audits).affected_rows() > 0)
         tx.wake_after_commit(audits_topic);
 }
 
 std::optional<audit_start> claim_next_audit(
-    db::transaction& tx, const base::keyring& keys, std::chrono::seconds claim)
+    db::transaction& tx, const base::keyring& keys, std::chrono::seconds claim_duration)
 {
     for (;;) {
-        const auto rows = tx.exec(claim_audit, static_cast<std::int64_t>(claim.count()));
+        const auto rows = tx.exec(claim_audit, static_cast<std::int64_t>(claim_duration.count()));
         if (rows.empty())
             return std::nullopt;
         audit_start out;
@@ -325,7 +330,7 @@ std::optional<audit_start> claim_next_audit(
         out.request.max_repairs = get<int>(rows[0], "max_repairs");
         out.request.actor = get<std::string>(rows[0], "actor");
         out.request.daily = get<bool>(rows[0], "daily");
-        out.request.claim = get<int>(rows[0], "claim_count");
+        out.request.claim_count = get<int>(rows[0], "claim_count");
         out.request.repaired = get<int>(rows[0], "repaired");
 
         const auto courses = read_courses(tx);
@@ -341,7 +346,7 @@ std::optional<audit_start> claim_next_audit(
             result.findings = "[]";
             result.repaired = out.request.repaired;
             result.failed = problem;
-            finish_audit(tx, out.request, result, 0);
+            finish_audit(tx, out.request, result, /*daily_budget=*/0);
             continue;
         }
         out.course = *course;
@@ -351,15 +356,15 @@ std::optional<audit_start> claim_next_audit(
     }
 }
 
-bool renew_audit_claim(db::transaction& tx, const audit_request& request, std::chrono::seconds claim)
+bool renew_audit_claim(db::transaction& tx, const audit_request& request, std::chrono::seconds claim_duration)
 {
-    const auto seconds = static_cast<std::int64_t>(claim.count());
-    return tx.exec(renew, request.request_id, seconds, request.claim).affected_rows() == 1;
+    const auto seconds = static_cast<std::int64_t>(claim_duration.count());
+    return tx.exec(extend_audit_claim, request.request_id, seconds, request.claim_count).affected_rows() == 1;
 }
 
 bool record_repairs(db::transaction& tx, const audit_request& request, int repairs)
 {
-    return tx.exec(add_repairs, request.request_id, repairs, request.claim).affected_rows() == 1;
+    return tx.exec(add_repairs, request.request_id, repairs, request.claim_count).affected_rows() == 1;
 }
 
 base::time_point read_database_time(db::transaction& tx)
@@ -415,7 +420,7 @@ void record_subscription_problem(
         return;
     if (problem.empty()) { // A subscription that was created again has lost its buyers.
         constexpr int max_repairs = 1000;
-        tx.exec(insert_audit, base::new_uuid(), course_id, false, max_repairs, service_name);
+        tx.exec(insert_audit, base::new_uuid(), course_id, /*dry_run=*/false, max_repairs, service_name);
         tx.wake_after_commit(audits_topic);
     }
     request_video_checks(tx, course_id);
@@ -486,8 +491,8 @@ int repair_findings(db::transaction& tx, const std::vector<finding>& findings, c
 void finish_audit(
     db::transaction& tx, const audit_request& request, const audit_result& result, int daily_budget)
 {
-    const auto rows = tx.exec(finish, request.request_id, result.missing, result.extra,
-        result.wrong_expiry_count, result.repaired, result.findings, result.failed, request.claim);
+    const auto rows = tx.exec(save_audit_result, request.request_id, result.missing, result.extra,
+        result.wrong_expiry_count, result.repaired, result.findings, result.failed, request.claim_count);
     if (rows.empty())
         return; // the claim expired and another instance took the audit
     events::audit_completed event;
@@ -522,7 +527,7 @@ void finish_audit(
 
 bool acquire_list_permit(db::transaction& tx, const std::string& subscription)
 {
-    return tx.exec(take_slot, subscription).affected_rows() == 1;
+    return tx.exec(take_list_permit, subscription).affected_rows() == 1;
 }
 
 } // namespace coursegate::boomstream_grant

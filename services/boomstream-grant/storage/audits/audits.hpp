@@ -1,8 +1,8 @@
 // Audit records: requested by a user or scheduled daily, claimed by one instance, finished with their findings.
 //
 // A daily audit is a dry run, followed by repairs up to a limit, and is retried after an hour if it fails. It repairs
-// buyers that are missing, expire too early, or were deleted here but are still listed. Findings that need a person stay
-// in v_problems until they are resolved.
+// buyers that are missing, expire too early, or were deleted here but are still listed. Findings that need a person
+// stay in v_problems until they are resolved.
 //
 // Crash during an audit: its claim expires and some instance starts it again. Committed repairs are due calls by then:
 // they count against the budget and are not found again.
@@ -27,8 +27,8 @@ struct audit_request
     int max_repairs = 0;
     std::string actor;
     bool daily = false;
-    int claim = 0;    // fencing token: each new claim has a higher number
-    int repaired = 0; // under earlier claims
+    int claim_count = 0; // fencing token: each new claim has a higher number
+    int repaired = 0;    // under earlier claims
 };
 
 // Idempotent by request id.
@@ -44,12 +44,13 @@ struct audit_start
     course_row course;
     std::vector<std::string> subscriptions; // of its buyers, its media and its default
 };
-// Claims the oldest unclaimed audit for the duration `claim`; renew_audit_claim extends the claim. If the course is
-// not connected or has no usable key, its audit fails here with that reason, and the next audit is tried.
+// Claims the oldest unclaimed audit for `claim_duration`; renew_audit_claim extends the claim. If the course is not
+// connected or has no usable key, its audit fails here with that reason, and the next audit is tried.
 std::optional<audit_start> claim_next_audit(
-    db::transaction& tx, const base::keyring& keys, std::chrono::seconds claim);
+    db::transaction& tx, const base::keyring& keys, std::chrono::seconds claim_duration);
 // False: the claim expired and another instance holds the audit.
-bool renew_audit_claim(db::transaction& tx, const audit_request& request, std::chrono::seconds claim);
+bool renew_audit_claim(
+    db::transaction& tx, const audit_request& request, std::chrono::seconds claim_duration);
 
 // The database's clock. Read it before requesting Boomstream's list: only buyers settled before that time are
 // compared.
@@ -75,7 +76,8 @@ struct subscription_check
     std::vector<std::string> subscriptions; // all that the course has ever named
     std::string key_digest{};
 };
-// Each running course is due every three minutes. A check that a crash or an outage ends waits for its next turn.
+// Claims the next course whose subscriptions are to be checked; each is due every three minutes. A check that is
+// interrupted is not retried before then.
 std::optional<subscription_check> claim_subscription_check(db::transaction& tx, const base::keyring& keys);
 extern const db::due_condition subscription_check_is_due;
 
@@ -107,7 +109,7 @@ struct audit_result
 void finish_audit(
     db::transaction& tx, const audit_request& request, const audit_result& result, int daily_budget);
 
-// Whether the list of this subscription may be read now; true starts its 5 s rate limit.
+// A rate limit shared by all instances: returns true at most once in 5 s for each subscription.
 bool acquire_list_permit(db::transaction& tx, const std::string& subscription);
 
 } // namespace coursegate::boomstream_grant

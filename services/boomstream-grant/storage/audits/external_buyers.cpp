@@ -21,7 +21,7 @@ constexpr db::statement select_external_buyers{"access.select_external_buyers",
 
 // $1 course, $2 subscription. One element for each buyer: $3 new ID, $4 the code's HMAC, $5 the encrypted
 // code, $6 email address, $7 expiry, $8 activations left or -1
-constexpr db::statement insert_found{"access.insert_found", R"(
+constexpr db::statement upsert_external_buyers{"access.upsert_external_buyers", R"(
     insert into external_buyers as f (external_buyer_id, course_id, subscription_code, hash_hmac,
       hash_ciphertext, email, ends_at, activations_left)
     select t.id, $1, $2, t.hmac, t.ciphertext, t.email, t.ends_at, nullif(t.n, -1)
@@ -56,12 +56,12 @@ constexpr db::statement lock_student{"access.lock_student", R"(
     where s.user_id = $1
     for update of s)"};
 
-constexpr db::statement select_one{"access.select_one", R"(
+constexpr db::statement lock_external_buyer{"access.lock_external_buyer", R"(
     select f.subscription_code, f.hash_ciphertext, f.ends_at, f.activations_left,
       exists (
         select from buyers b
         where b.user_id = $3 and b.subscription_code = f.subscription_code and b.state = 'live'
-      ) as has_own,
+      ) as has_live_buyer,
       exists (
         select from buyers b
         where b.user_id = $3
@@ -74,7 +74,7 @@ constexpr db::statement select_one{"access.select_one", R"(
               from seen_subscriptions
             )
           )
-      ) as has_coming,
+      ) as has_incoming_buyer,
       array(
         select m.boom_media
         from catalog.v_lesson_media m
@@ -96,7 +96,7 @@ constexpr db::statement is_students_own{"access.is_students_own", R"(
       where user_id = $1 and subscription_code = $2 and hash_hmac = $3 and state <> 'gone'
     ) as is_own)"};
 
-// The lessons that the subscription unlocks, and whether one of them is unlocked to the student already.
+// The lessons that the subscription unlocks, and for each whether the student has it already.
 constexpr db::statement select_lessons{"access.select_lessons", R"(
     select m.lesson_id, min(m.boom_media) as boom_media,
       coalesce(
@@ -115,7 +115,7 @@ constexpr db::statement select_lessons{"access.select_lessons", R"(
 // No student has code version 0, so the next plan sees that the student needs a code of their own.
 // $1 buyer, $2 student, $3 course, $4 subscription, $5 video, $6 state, $7 the encrypted code, $8 its HMAC,
 // $9 the course's expiry, $10 the expiry at Boomstream, $11 activations left, $12 scope
-constexpr db::statement insert_imported{"access.insert_imported", R"(
+constexpr db::statement insert_imported_buyer{"access.insert_imported_buyer", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,
       boom_code_version, hash_ciphertext, hash_hmac, ends_at, end_date, due_at, activations_left,
       max_activations, scope)
@@ -163,7 +163,7 @@ void save_external_buyers(db::transaction& tx, const base::keyring& keys, std::i
     if (!unlisted_ids.empty())
         tx.exec(delete_external, unlisted_ids);
     if (!ids.empty())
-        tx.exec(insert_found, course_id, subscription, ids, db::bytea_array_param(hmacs),
+        tx.exec(upsert_external_buyers, course_id, subscription, ids, db::bytea_array_param(hmacs),
             db::bytea_array_param(ciphertexts), emails, db::timestamp_array(ends), activations_left);
 }
 
@@ -179,7 +179,8 @@ std::string import_external_buyer(
     const auto student = tx.exec(lock_student, request.user_id);
     if (student.empty())
         return std::string(texts::msg("The student was not found."));
-    const auto found = tx.exec(select_one, request.external_buyer_id, course.course_id, request.user_id);
+    const auto found =
+        tx.exec(lock_external_buyer, request.external_buyer_id, course.course_id, request.user_id);
     if (found.empty())
         return std::string(
             texts::msg("This buyer is no longer listed in Boomstream or has already been imported."));
@@ -213,16 +214,17 @@ std::string import_external_buyer(
     const auto hmac = hmac_of_code(keys, *hash);
     const bool is_own = get<bool>(
         tx.exec(is_students_own, request.user_id, subscription, db::bytea_param(hmac))[0], "is_own");
-    if (!is_own && get<bool>(found[0], "has_coming"))
+    if (!is_own && get<bool>(found[0], "has_incoming_buyer"))
         return std::string(texts::msg(
             "Access to this subscription is still being granted to the student. Import this buyer when that "
             "finishes."));
     if (!is_own) {
         const auto buyer_id = base::new_uuid();
-        const bool has_own = get<bool>(found[0], "has_own"); // then the external buyer is a duplicate
+        const bool has_live_buyer =
+            get<bool>(found[0], "has_live_buyer"); // then the external buyer is a duplicate
         const auto until = get_optional<base::time_point>(found[0], "ends_at").value_or(no_expiry_date());
-        tx.exec(insert_imported, buyer_id, request.user_id, course.course_id, subscription, media,
-            has_own ? buyer_state::closing : buyer_state::live,
+        tx.exec(insert_imported_buyer, buyer_id, request.user_id, course.course_id, subscription, media,
+            has_live_buyer ? buyer_state::closing : buyer_state::live,
             db::bytea_param(encrypt_access_code(keys, buyer_id, *hash)), db::bytea_param(hmac),
             course.ends_at, until, get_optional<int>(found[0], "activations_left"), scope);
     }

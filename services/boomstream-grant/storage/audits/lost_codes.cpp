@@ -12,7 +12,8 @@
 namespace coursegate::boomstream_grant {
 namespace {
 
-// The audit also meets the buyers of other courses that share a subscription.
+// Counts the lost codes of all courses, because an audit also repairs other courses' buyers in a shared subscription.
+// Returns no row if course $1 has none of its own.
 constexpr db::statement count_lost_codes{"access.count_lost_codes", R"(
     select count(*) as codes
     from buyers
@@ -20,7 +21,8 @@ constexpr db::statement count_lost_codes{"access.count_lost_codes", R"(
     having bool_or(course_id = $1))",
     db::plan_each_call};
 
-// Each row is looked for once. A buyer that appears later under its address is not ours.
+// Changes the empty ciphertext to null, so that each code is searched for only once: a buyer that appears later with
+// the same address is not ours.
 constexpr db::statement take_lost_codes{"access.take_lost_codes", R"(
     update buyers b
     set hash_ciphertext = null

@@ -11,7 +11,8 @@ namespace coursegate::boomstream_grant {
 // Requests an audit with enough repairs, if the course has such buyers. If it fails, the daily audits do its work.
 void request_lost_code_audit(db::transaction& tx, std::int64_t course_id);
 
-// Stores the codes of unknown buyers in those rows. Returns true if it has, so that `findings` are outdated.
+// Matches the external buyers in `findings` to those rows by email address, and stores their codes there. Returns true
+// if any matched; the caller must then compare the list again.
 bool recover_lost_codes(db::transaction& tx, const base::keyring& keys, const std::string& subscription,
     const std::vector<finding>& findings);
 

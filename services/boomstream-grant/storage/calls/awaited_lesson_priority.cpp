@@ -7,7 +7,8 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
-// A buyer that a worker holds is about to go out anyway.
+// A lesson's page stores its request with the kind 'devices'. Locked buyers are skipped, because a worker is about to
+// send their calls anyway.
 constexpr db::statement prioritize_awaited{"access.prioritize_awaited", R"(
     update buyers
     set priority = 'fresh',

@@ -1,5 +1,6 @@
-// Bulk work yields to a single pass. It is recognized by its size, not by its cause, because a cohort's enrollment or
-// a mass lock arrives as many ordinary events, and one such event alone should not wait.
+// Moves bulk work behind the calls for students who have just passed a lesson. Bulk work is recognized by its volume,
+// not by its cause: a cohort's enrollment or a mass lock arrives as many ordinary events, and one such event alone
+// should not be delayed.
 #pragma once
 
 #include "coursegate/db/pool.hpp"

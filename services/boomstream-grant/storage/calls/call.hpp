@@ -30,12 +30,13 @@ struct call
     std::int64_t course_id = 0;
     call_priority priority = call_priority::fresh;
     std::string scope = whole_group;
-    // A grant that needs the buyer is confirmed already: a rotation, a repair, or a video added to an unlocked lesson.
+    // The lesson is unlocked already, and this call replaces its code, restores a lost buyer or adds a video.
     bool is_replacement = false;
     bool is_repeat = false; // an `extend` that is sent as addbuyer: see stalled_players.hpp
-    access request;         // for a revoke only key, subscription and hash count
+    access request;         // a revoke uses only its key, subscription and hash
     course_slot slot{};
-    std::string unproven_key{}; // the digest of its key, if that has not seen the subscription yet
+    std::string
+        unproven_key{}; // the API key's digest if this key has not seen the subscription yet, else empty
 };
 
 struct call_outcome

@@ -72,7 +72,8 @@ constexpr db::statement end_extensions{"access.end_extensions", R"(
       and b.call_number = t.call_number
       and (b.state in ('live', 'closing') and b.request_deadline is not null) is true)"};
 
-// If new devices were requested while another call was in flight, the next call adds them.
+// `devices` is null if the call has added none. If `renew` is set nevertheless, staff asked while the call was in
+// flight, and another call becomes due.
 constexpr db::statement record_devices{"access.record_devices", R"(
     update buyers b
     set renew = t.devices is null,
@@ -84,7 +85,7 @@ constexpr db::statement record_devices{"access.record_devices", R"(
     from jsonb_to_recordset($1) as t (buyer_id uuid, call_number int, devices int)
     where b.buyer_id = t.buyer_id and b.call_number = t.call_number and (b.state = 'live' and b.renew) is true)"};
 
-// Boomstream no longer knows them. The next plan adds them again.
+// For buyers whose update Boomstream has answered with "not found". The next plan adds them again.
 constexpr db::statement mark_buyers_missing{"access.mark_buyers_missing", R"(
     update buyers b
     set state = 'gone',
@@ -113,7 +114,7 @@ constexpr db::statement mark_buyers_deleted{"access.mark_buyers_deleted", R"(
       and (b.state = 'closing' and b.request_deadline is not null) is true)"};
 
 // A returning student gets the code of their last buyer, so keep only that gone row.
-constexpr db::statement delete_former{"access.delete_former", R"(
+constexpr db::statement delete_older_gone_buyers{"access.delete_older_gone_buyers", R"(
     delete from buyers o
     using jsonb_to_recordset($1) as t (buyer_id uuid)
     join buyers b using (buyer_id)
@@ -125,14 +126,15 @@ constexpr db::statement delete_former{"access.delete_former", R"(
       and o.boom_code_version = b.boom_code_version
       and (o.settled_at, o.buyer_id) < (b.settled_at, b.buyer_id))"};
 
-// The claim stays until request_deadline.
-constexpr db::statement mark_unknown{"access.mark_unknown", R"(
+// For calls of unknown outcome. They stay claimed until request_deadline, because they may still take effect.
+constexpr db::statement record_unknown_outcomes{"access.record_unknown_outcomes", R"(
     update buyers b
     set reason = t.reason
     from jsonb_to_recordset($1) as t (buyer_id uuid, call_number int, reason text)
     where b.buyer_id = t.buyer_id and b.call_number = t.call_number and (b.request_deadline is not null) is true)"};
 
-// A buyer that is wrongly taken for gone would never be deleted, so a refusal that names the video does not count.
+// Whether Boomstream has rejected an update because it has no such buyer. "Video not found" does not count: the buyer
+// may still exist, and once marked as gone it would never be deleted.
 bool is_buyer_unknown(const call_outcome& result)
 {
     return result.call.kind == call_kind::extend && !result.call.is_repeat && result.error->needs_person &&
@@ -161,7 +163,7 @@ void add_success(db::bulk_write& writes, const call_outcome& result)
         break;
     case call_kind::revoke:
         writes.add(mark_buyers_deleted, with_call_key(sent));
-        writes.add(delete_former, with_call_key(sent));
+        writes.add(delete_older_gone_buyers, with_call_key(sent));
         break;
     }
 }
@@ -170,7 +172,7 @@ void lock_and_update_buyers(db::transaction& tx, const std::vector<call_outcome>
 {
     // A scope has one live buyer at most, so the old one is closed before the new one is confirmed.
     db::bulk_write writes{retire_replaced, confirm_buyers, end_extensions, record_devices,
-        mark_buyers_missing, mark_buyers_deleted, delete_former, mark_unknown};
+        mark_buyers_missing, mark_buyers_deleted, delete_older_gone_buyers, record_unknown_outcomes};
     std::vector<base::uuid> user_ids;
     std::vector<const call_outcome*> without_effect;
     for (const auto& result : results) {
@@ -180,7 +182,8 @@ void lock_and_update_buyers(db::transaction& tx, const std::vector<call_outcome>
         else if (is_buyer_unknown(result))
             writes.add(mark_buyers_missing, with_call_key(result.call, {{"reason", result.error->message}}));
         else if (result.error->code == outcome::unknown)
-            writes.add(mark_unknown, with_call_key(result.call, {{"reason", result.error->message}}));
+            writes.add(
+                record_unknown_outcomes, with_call_key(result.call, {{"reason", result.error->message}}));
         else
             without_effect.push_back(&result);
     }

@@ -23,7 +23,8 @@ using db::get_optional;
 
 namespace {
 
-// OFFSET keeps the planner from hashing all live buyers instead of looking one up.
+// `activations` is null unless devices are to be added, and 0 if their number is unknown. OFFSET keeps the planner from
+// hashing all live buyers instead of looking one up.
 constexpr db::statement select_call_parameters{"access.select_call_parameters", R"(
     select b.buyer_id, b.hash_ciphertext, b.ends_at,
       u.email,
@@ -82,8 +83,9 @@ constexpr db::statement select_call_parameters{"access.select_call_parameters", 
 //
 // It also fixes the buyer's email address, which must not change while a call may have reached Boomstream. The buyer
 // gets an alias (domain/synthetic_emails.hpp) if the student has no usable address, or if no probe has shown that one
-// address can hold several codes. `alias_domain` is the site's placeholder domain, or '' for a subaddress of the student's.
-// That is for a probe without a result, which Boomstream may have refused because of the placeholder.
+// address can hold several codes. `alias_domain` is the site's placeholder domain, or '' for a subaddress of the
+// student's. The subaddress is used while the probe has no result, because Boomstream may have rejected the probe for
+// its placeholder domain.
 // $1 buyers, $2 the numbers of their last calls, $3 milliseconds of the claim, $4 the domain of placeholders, $5 the
 // buyers whose student has no usable address
 const std::string mark_in_flight_sql = fmt::format(R"(
@@ -149,8 +151,8 @@ constexpr db::statement postpone_calls{"access.postpone_calls", R"(
         unsent_count = unsent_count + 1
     where buyer_id = any($1::uuid[]) and request_deadline is null)"};
 
-// The one change of state that no plan makes; the next plan would find the same. From here on, these lessons stay
-// unlocked even if the call fails.
+// The only write of a grant's state outside a plan; it agrees with domain/plan/grant_state.hpp. It also marks the
+// lessons' unlocks as sent, so they stay unlocked even if the call fails.
 constexpr db::statement mark_grants_requested{"access.mark_grants_requested", R"(
     with requested as (
       update grants g
@@ -207,7 +209,8 @@ std::vector<call> read_calls_in_turn(const pqxx::result& rows, const claim_optio
 {
     std::vector<fair_scheduler::due_call> due;
     for (const auto& row : rows)
-        due.push_back({get<std::int64_t>(row, "course_id"), get<call_rank>(row, "rank") > call_rank::normal});
+        due.push_back({.course_id = get<std::int64_t>(row, "course_id"),
+            .is_bulk = get<call_rank>(row, "rank") > call_rank::normal});
     std::vector<call> out;
     for (const auto i : options.scheduler.round_robin_order(due)) {
         const auto row = rows[static_cast<pqxx::result::size_type>(i)];
@@ -294,7 +297,7 @@ std::vector<base::uuid> prepare_calls(db::transaction& tx, const base::keyring& 
         buyer_ids.push_back(buyer_id);
     }
     std::set<base::uuid> locked;
-    for (const auto& row : tx.exec(lock_free_students, users))
+    for (const auto& row : tx.exec(try_lock_students, users))
         locked.insert(get<base::uuid>(row, "user_id"));
 
     std::vector<base::uuid> ready, outdated, codeless, postponed;

@@ -26,7 +26,8 @@ constexpr db::statement update_activations{"access.update_activations", R"(
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, n)
     where b.buyer_id = t.buyer_id and b.state = 'live' and b.request_deadline is null)"};
 
-// Renews buyers whose subscription's device limit is cached, without calling Boomstream.
+// Schedules a call for each buyer that has never had activations (`max_activations = 0`), if its subscription's device
+// limit is cached.
 constexpr db::statement renew_with_known_limit{"access.renew_with_known_limit", R"(
     update buyers b
     set renew = true,
@@ -70,7 +71,7 @@ constexpr db::statement update_device_limit{"access.update_device_limit", R"(
     where subscription_code = $1)"};
 
 constexpr db::statement renew_buyers{"access.renew_buyers", R"(
-    with open as (
+    with live as (
       select b.buyer_id, b.activations_exhausted_at is not null as used_up
       from buyers b
       where b.user_id = $1
@@ -91,12 +92,12 @@ constexpr db::statement renew_buyers{"access.renew_buyers", R"(
         extend = true,
         priority = 'fresh',
         due_at = case when b.request_deadline is null then now() else b.due_at end
-    from open o
+    from live o
     where o.buyer_id = b.buyer_id
       and (
         o.used_up
         or not exists (
-          select from open
+          select from live
           where used_up
         )
       ))"};
@@ -108,24 +109,24 @@ void record_activations(db::transaction& tx, const std::vector<local_buyer>& loc
 {
     std::unordered_map<std::string, int> activations_by_code;
     activations_by_code.reserve(listed_buyers.size());
-    for (const auto& t : listed_buyers)
-        if (t.activations_left)
-            activations_by_code.emplace(t.hash.expose(), *t.activations_left);
+    for (const auto& listed : listed_buyers)
+        if (listed.activations_left)
+            activations_by_code.emplace(listed.hash.expose(), *listed.activations_left);
     std::vector<base::uuid> ids, students;
-    std::vector<std::int64_t> numbers;
+    std::vector<std::int64_t> activation_counts;
     for (const auto& buyer : local_buyers) {
-        const auto now = activations_by_code.find(buyer.hash.expose());
-        if (buyer.state != buyer_state::live || !buyer.is_settled || now == activations_by_code.end() ||
-            buyer.activations_left == now->second)
+        const auto listed = activations_by_code.find(buyer.hash.expose());
+        if (buyer.state != buyer_state::live || !buyer.is_settled || listed == activations_by_code.end() ||
+            buyer.activations_left == listed->second)
             continue;
         ids.push_back(buyer.buyer_id);
         students.push_back(buyer.user_id);
-        numbers.push_back(now->second);
+        activation_counts.push_back(listed->second);
     }
     if (ids.empty())
         return;
     tx.exec(lock_students, students);
-    tx.exec(update_activations, ids, numbers);
+    tx.exec(update_activations, ids, activation_counts);
 }
 
 std::vector<unknown_device_limit> claim_unknown_device_limits(db::transaction& tx, const base::keyring& keys)
@@ -142,20 +143,21 @@ std::vector<unknown_device_limit> claim_unknown_device_limits(db::transaction& t
         unknown_device_limit unknown_limit;
         unknown_limit.course_id = get<std::int64_t>(row, "course_id");
         const auto id = get<base::uuid>(row, "buyer_id");
-        auto& buyer = unknown_limit.buyer;
-        buyer.subscription = get<std::string>(row, "subscription_code");
-        buyer.media = get<std::string>(row, "boom_media");
-        buyer.email = get<std::string>(row, "email");
+        auto& request = unknown_limit.request;
+        request.subscription = get<std::string>(row, "subscription_code");
+        request.media = get<std::string>(row, "boom_media");
+        request.email = get<std::string>(row, "email");
         if (get<bool>(row, "uses_alias_email"))
-            buyer.email = alias_email(id, get<std::string>(row, "alias_domain"), buyer.email);
+            request.email = alias_email(id, get<std::string>(row, "alias_domain"), request.email);
         if (auto hash = decrypt_access_code(keys, id, db::get_bytes(row, "hash_ciphertext"));
             hash.has_value())
-            buyer.hash = std::move(*hash);
+            request.hash = std::move(*hash);
         const auto course = std::find_if(courses.begin(), courses.end(),
             [&](const course_row& c) { return c.course_id == unknown_limit.course_id; });
         std::string problem;
-        buyer.api_key = decrypt_api_key(keys, *course, problem);
-        if (tx.exec(postpone_limit_fetch, buyer.subscription).affected_rows() == 1 && !buyer.api_key.empty())
+        request.api_key = decrypt_api_key(keys, *course, problem);
+        if (tx.exec(postpone_limit_fetch, request.subscription).affected_rows() == 1 &&
+            !request.api_key.empty())
             out.push_back(std::move(unknown_limit));
     }
     return out;

@@ -1,10 +1,11 @@
-// Device activations: how many new devices a buyer may still use. Boomstream counts down (`Recovery`); when nothing is
-// left its player refuses every device that it does not know.
+// Device activations: on how many more devices a buyer's code may be used. Boomstream calls this counter `Recovery`,
+// and lowers it for each new device. At 0 its player refuses every device that it has not seen before.
 //
-// 0 means "used up" only if a higher value was seen before: a new buyer may begin with 0, and then gets the
-// subscription's number of activations.
+// 0 means "used up" only if we have seen a higher value before. Boomstream may also create a buyer with 0. We then ask
+// it for the subscription's device limit, and give the buyer that many activations.
 //
-// Only staff add devices to a buyer that has used them up, because they are the only limit on sharing a code.
+// Used-up activations are renewed only when staff ask for it, because this counter is all that keeps a student from
+// sharing a code.
 #pragma once
 
 #include "clients/video_provider.hpp"
@@ -19,29 +20,29 @@
 
 namespace coursegate::boomstream_grant {
 
-// The default if Boomstream states no number and none was ever seen.
+// How many activations a buyer gets if the subscription's device limit is unknown and the buyer has never had any.
 inline constexpr int default_activations = 20;
 
-// Stores the activations that Boomstream lists for our buyers. Skips buyers that were not settled before the
-// list was requested, because the list may be older than our last call. Locks the students concerned.
+// Stores the activations that Boomstream lists for our buyers. Skips buyers whose last call ended after the list was
+// requested, because the list may be out of date for them. Locks the students concerned.
 void record_activations(db::transaction& tx, const std::vector<local_buyer>& local_buyers,
     const std::vector<listed_buyer>& listed_buyers);
 
-// A subscription whose number of activations is needed, because it has new buyers without activations.
+// A subscription that has new buyers with 0 activations, and whose device limit must be fetched from Boomstream.
 struct unknown_device_limit
 {
     std::int64_t course_id = 0;
-    access buyer; // one of those buyers
+    access request; // names one of those buyers, because Boomstream may refuse to answer without one
 };
-// Returns each subscription to one instance, at most once in 30 seconds; a crash costs those 30 seconds. If the
-// limit is already known, the buyers get it at once (their calls become due) and the subscription is not returned.
+// Claims such subscriptions for 30 seconds, so that only one instance queries each; after a crash the claim expires.
+// Where the limit is cached already, it schedules the calls that give the buyers their activations instead.
 std::vector<unknown_device_limit> claim_unknown_device_limits(db::transaction& tx, const base::keyring& keys);
 // Caches the device limit for a day. 0: the subscription counts no devices, so its buyers need nothing.
 void save_device_limit(db::transaction& tx, const std::string& subscription, int activations);
 
-// Requests new activations for the student's used-up buyers in the course. If no buyer is known to be used
-// up, requests them for all of the student's open buyers there, because the person who asks has seen the
-// player refuse. Returns the number of buyers affected. Locks the student.
+// Requests new activations for the student's used-up buyers in the course. If no buyer is known to be used up, requests
+// them for all of the student's live buyers there: our counts may be out of date, and staff ask because the player has
+// refused a device. Returns the number of buyers affected. Locks the student.
 int renew_activations(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id);
 
 } // namespace coursegate::boomstream_grant

@@ -11,9 +11,9 @@ namespace {
 // The conditions under which the due call of buyer `b` in course `c` may be sent. They are SQL fragments, because
 // PostgreSQL does not inline a function that has a subquery.
 
-// Nothing is added that has expired, or for a paused course, but revocations and expiry changes are still sent. So are the
-// buyers of lessons that a paused course keeps unlocked. Its other buyers stop here at once, before a plan has
-// dropped them.
+// Deletions and updates are always allowed. A buyer is added only if it has not expired, and in a paused course only if
+// its lesson stays unlocked (kept_scopes). So a pause takes effect at once, before any plan has dropped the other
+// buyers.
 constexpr auto course_allows_call = R"(
     (
       b.state in ('closing', 'live')
@@ -28,7 +28,8 @@ constexpr auto course_allows_call = R"(
         )
     ))";
 
-// The rejection of the key that made this call due may be newer than the list of courses.
+// The caller has checked this, but its list of courses may be older than the key's rejection, which makes the call due
+// again at once.
 constexpr auto api_key_works =
     "not exists (select from provider_health h where h.course_id = c.course_id and not h.ok)";
 

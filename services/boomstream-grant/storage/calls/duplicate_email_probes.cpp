@@ -26,9 +26,9 @@ constexpr db::statement insert_email_probes{"access.insert_email_probes", R"(
     on conflict (course_id, subscription_code) do update
     set videos = excluded.videos)"};
 
-// An author may have a subscription for each of fifty videos. One probe serves all of those, also if it has
-// failed without a result so far. A later result then replaces that failure.
-constexpr db::statement share_results{"access.share_results", R"(
+// An author may have fifty subscriptions with one video each. These are not probed one by one: they copy the outcome of
+// the course's other probes, even if that is only repeated failure. A later result replaces that failure.
+constexpr db::statement share_probe_results{"access.share_probe_results", R"(
     update duplicate_email_probes a
     set allows_duplicate_email = o.allows_duplicate_email,
         failures = case when o.allows_duplicate_email is null then o.failures else 0 end,
@@ -48,6 +48,7 @@ constexpr db::statement share_results{"access.share_results", R"(
       and (a.due_at is not null or a.allows_duplicate_email is null and o.allows_duplicate_email is not null)
       and cardinality(a.videos) = 1)"};
 
+// A subscription with one video is probed only if it is the course's first probe; share_probe_results covers the rest.
 constexpr db::statement claim_next_probe{"access.claim_next_probe", R"(
     with next as (
       select course_id, subscription_code
@@ -87,14 +88,14 @@ constexpr db::statement extend_probe_claim{"access.extend_probe_claim", R"(
       and claim_count = $3
       and not exists (select from accounts.v_boomstream_pause))"};
 
-constexpr db::statement store_result{"access.store_result", R"(
+constexpr db::statement store_probe_result{"access.store_probe_result", R"(
     update duplicate_email_probes
     set allows_duplicate_email = $4
     where course_id = $1 and subscription_code = $2 and claim_count = $3)"};
 
 // $1 course, $2 subscription, $3 the number of the claim, $4 failures so far, $5 milliseconds until the next
 // attempt, or null for none
-constexpr db::statement end_attempt{"access.end_attempt", R"(
+constexpr db::statement end_probe_attempt{"access.end_probe_attempt", R"(
     update duplicate_email_probes
     set failures = $4,
         due_at = now() + $5::bigint * interval '1 millisecond'
@@ -103,12 +104,12 @@ constexpr db::statement end_attempt{"access.end_attempt", R"(
 } // namespace
 
 std::optional<email_probe> claim_email_probe(
-    db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim)
+    db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim_duration)
 {
     tx.exec(insert_email_probes);
-    tx.exec(share_results);
+    tx.exec(share_probe_results);
     const auto writable = decrypt_writable_keys(keys, read_courses(tx));
-    const auto rows = tx.exec(claim_next_probe, writable.ids, std::int64_t{claim.count()});
+    const auto rows = tx.exec(claim_next_probe, writable.ids, std::int64_t{claim_duration.count()});
     if (rows.empty())
         return std::nullopt;
     auto out = db::read<email_probe>(rows[0]);
@@ -121,24 +122,26 @@ bool is_email_probe_due_soon(db::transaction& tx)
     return !tx.exec(select_probe_due_soon).empty();
 }
 
-bool renew_email_probe_claim(db::transaction& tx, const email_probe& probe, std::chrono::milliseconds claim)
+bool renew_email_probe_claim(
+    db::transaction& tx, const email_probe& probe, std::chrono::milliseconds claim_duration)
 {
     return tx.exec(extend_probe_claim, probe.course_id, probe.subscription_code, probe.claim_count,
-                 std::int64_t{claim.count()})
+                 std::int64_t{claim_duration.count()})
                .affected_rows() == 1;
 }
 
 void save_email_probe_result(db::transaction& tx, const email_probe& probe, bool allows_duplicate_email)
 {
-    tx.exec(
-        store_result, probe.course_id, probe.subscription_code, probe.claim_count, allows_duplicate_email);
+    tx.exec(store_probe_result, probe.course_id, probe.subscription_code, probe.claim_count,
+        allows_duplicate_email);
 }
 
 void release_email_probe(
     db::transaction& tx, const email_probe& probe, std::optional<std::chrono::milliseconds> retry_in)
 {
     const auto ms = retry_in ? std::optional<std::int64_t>(retry_in->count()) : std::nullopt;
-    tx.exec(end_attempt, probe.course_id, probe.subscription_code, probe.claim_count, probe.failures, ms);
+    tx.exec(
+        end_probe_attempt, probe.course_id, probe.subscription_code, probe.claim_count, probe.failures, ms);
 }
 
 void wake_email_probes(db::transaction& tx)

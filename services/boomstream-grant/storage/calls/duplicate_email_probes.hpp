@@ -32,20 +32,21 @@ struct email_probe
 // Adds the probes that the catalog calls for, and claims one that is due. Claims nothing while writes are paused or
 // the course's key does not work.
 std::optional<email_probe> claim_email_probe(
-    db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim);
+    db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim_duration);
 
 // Whether a probe is due within 15 s.
 bool is_email_probe_due_soon(db::transaction& tx);
 
 // False: another instance has the probe now, or writes were paused.
-bool renew_email_probe_claim(db::transaction& tx, const email_probe& probe, std::chrono::milliseconds claim);
+bool renew_email_probe_claim(
+    db::transaction& tx, const email_probe& probe, std::chrono::milliseconds claim_duration);
 
 // These two change nothing if the claim was lost. Without `retry_in` the probe is over.
 void save_email_probe_result(db::transaction& tx, const email_probe& probe, bool allows_duplicate_email);
 void release_email_probe(
     db::transaction& tx, const email_probe& probe, std::optional<std::chrono::milliseconds> retry_in);
 
-// Wakes this process's loop for them after the commit.
+// Wakes this process's probe loop after the commit.
 void wake_email_probes(db::transaction& tx);
 
 } // namespace coursegate::boomstream_grant

@@ -21,7 +21,8 @@ constexpr db::statement select_attempts{"access.select_attempts", R"(
     from buyers b
     where buyer_id = any($1::uuid[]))"};
 
-// A retry does not go to the end of the backfill queue, where it would soon be reported as a problem.
+// A backfill retry gets the rank 'awaited'. At the end of the queue it would wait so long that it was reported as a
+// problem.
 constexpr db::statement release_calls{"access.release_calls", R"(
     update buyers b
     set state = case when b.state = 'requested' then 'pending' else b.state end,
@@ -69,14 +70,15 @@ std::map<base::uuid, attempt_counts> load_attempt_counts(
 std::optional<base::time_point> next_retry_time(const call_outcome& result, const attempt_counts& attempts)
 {
     if (result.error->code == outcome::misconfigured)
-        return attempts.now; // held back by the course's health, not by a clock
+        return attempts.now; // no call goes out until a probe shows that the course's key works again
     if (result.error->code != outcome::rejected)
         return attempts.now +
                result.error->wait.value_or(backoff_after_unsent(attempts.unsent + 1, random_jitter()));
-    if (result.is_final &&
-        !result.call.is_replacement) // an unlocked lesson has no failed grant that a person could try again
+    // A replacement is always retried: its grant stays confirmed, so staff see no failure that they could retry.
+    if (result.is_final && !result.call.is_replacement)
         return std::nullopt;
-    if (attempts.awaits_video) // the check of the video resumes it, so its students do not use up the budget
+    // Retries for a missing video would waste the rate limit. save_video_metadata() resumes them once it is ready.
+    if (attempts.awaits_video)
         return attempts.now + std::chrono::days(1);
     return attempts.now + backoff_after_rejection(attempts.failures + 1, random_jitter());
 }

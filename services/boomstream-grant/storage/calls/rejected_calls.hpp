@@ -8,9 +8,11 @@
 
 namespace coursegate::boomstream_grant {
 
-// Call it about once a minute.
+// Makes the longest-waiting backed-off call of each course due. Call it about once a minute.
 void retry_sample_calls(db::transaction& tx);
 
+// If `results` has an addbuyer that succeeded at its third attempt or later, makes all backed-off calls of its course
+// due.
 void resume_rejected_calls(db::transaction& tx, const std::vector<call_outcome>& results);
 
 } // namespace coursegate::boomstream_grant

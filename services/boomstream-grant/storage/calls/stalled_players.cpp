@@ -51,7 +51,7 @@ constexpr db::statement stop_repeats{"access.stop_repeats", R"(
     values ($1, 'repeats_stopped', $2)
     on conflict do nothing)"};
 
-// The page polls for half a minute.
+// A request is ended after 20 seconds at the latest, because the lesson's page polls for only 30.
 constexpr db::statement end_playback_requests{"access.end_playback_requests", R"(
     with open as (
       select request_id,

@@ -1,10 +1,10 @@
-// A player that does not start repeats its buyer's addbuyer with the same code, at most once a minute if the student asks
-// for help. If only the page asks, it is backfill, and happens at most once an hour. That restores a
-// buyer that Boomstream has lost, and the response says how many devices are left. The repeat is an ordinary due call
-// (call.hpp), so a crash retries it, and a lock that comes first turns it into a deletion.
+// When a student's player does not start, we repeat addbuyer with the same code. That restores a buyer that Boomstream
+// has lost, and the response says how many devices are left. If the student asks for help, it happens at most once a
+// minute; if the page reports it by itself, at most once an hour, as backfill. The repeat is an ordinary due call
+// (call.hpp), so it is retried after a crash, and a revocation that comes first turns it into a deletion.
 //
 // What else a repeat does at Boomstream is unknown. If it ever adds devices or returns another code, the subscription
-// gets updatebuyer instead, and the author is told. A repeat that has failed is retried as updatebuyer, too.
+// gets updatebuyer instead from then on. A repeat that has failed is retried as updatebuyer, too.
 #pragma once
 
 #include "coursegate/db/pool.hpp"

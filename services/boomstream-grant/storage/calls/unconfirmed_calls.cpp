@@ -13,7 +13,7 @@ using db::get;
 
 namespace {
 
-// `courses`: claim_due_probes (api_key_health.cpp) would take a row.
+// The condition for `courses` is that of claim_due_probes (api_key_health.cpp); change both together.
 constexpr db::statement select_unresolved{"access.select_unresolved", R"(
     select
       exists (
@@ -58,7 +58,8 @@ constexpr db::statement select_expired{"access.select_expired", R"(
     from buyers
     where request_deadline <= now() and buyer_id <> all($1::uuid[]))"};
 
-// After two minutes of failures the pauses grow, so that unreadable responses do not use up the budget.
+// A call is repeated at once for two minutes. After that the delay is half of the time beyond those, up to 30 minutes,
+// so that unreadable responses do not use up the rate limit.
 constexpr db::statement repeat_calls{"access.repeat_calls", R"(
     update buyers b
     set state = case when b.state = 'requested' then 'pending' else b.state end,

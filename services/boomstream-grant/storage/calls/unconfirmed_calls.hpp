@@ -1,9 +1,9 @@
-// Calls without a trusted outcome.
+// Repeats calls whose outcome is unknown, and finds the other work of job_runner::poll_unresolved().
 //
-// After a crash or a lost response we do not know what Boomstream did, and until request_deadline the request may still be
-// running there. Then the call is retried with the same code, as Boomstream's own plugin does. The list of buyers
-// plays no part in this, because it may have 50,000 entries. Until a call succeeds the buyer is uncertain: it is
-// deleted at Boomstream if no longer needed, and added again if needed again.
+// After a crash or a lost response we do not know what Boomstream did, and until request_deadline the request may still
+// be running there. Then the call is retried with the same code, as Boomstream's own plugin does. We do not look the
+// buyer up in Boomstream's list instead, because that may have 50,000 entries. Until a call succeeds the buyer is
+// uncertain: it is deleted at Boomstream if no longer needed, and added again if needed again.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"

@@ -15,6 +15,7 @@ using db::get_optional;
 
 namespace {
 
+// In this statement and the next, `updated_at` moves only when `ok` flips, so `has_changed` means that it has flipped.
 constexpr db::statement mark_healthy{"access.mark_healthy", R"(
     insert into provider_health as h (course_id, last_ok_at)
     select id, now()
@@ -48,14 +49,14 @@ constexpr db::statement mark_unhealthy{"access.mark_unhealthy", R"(
       )
     returning course_id, updated_at = now() as has_changed)"};
 
-constexpr db::statement make_rows{"access.make_rows", R"(
+constexpr db::statement insert_health_rows{"access.insert_health_rows", R"(
     insert into provider_health (course_id)
     select id
     from unnest($1::bigint[]) as id
     order by id
     on conflict do nothing)"};
 
-constexpr db::statement set_probe{"access.set_probe", R"(
+constexpr db::statement make_probe_due{"access.make_probe_due", R"(
     update provider_health
     set next_probe_at = now(),
         probe_count = 0
@@ -63,8 +64,8 @@ constexpr db::statement set_probe{"access.set_probe", R"(
 
 // Claims unhealthy courses whose probe is due. If Boomstream has not responded to any call for a minute, also claims
 // the healthy course with the oldest response, so that outages are detected while idle. select_unresolved has the same
-// condition. A paused course in which nobody has a video is probed too, because its revocations wait for the key. It may
-// keep a dead key for years, so its probes become rarer.
+// condition. The backoff doubles up to 30 s. For a course that has ended, or is paused and has no grants, it goes up to
+// 600 s: its revocations still wait for the key, but the key may stay invalid for years.
 constexpr db::statement claim_due_probes{"access.claim_due_probes", R"(
     update provider_health h
     set probe_count = h.probe_count + 1,
@@ -112,7 +113,8 @@ constexpr db::statement claim_due_probes{"access.claim_due_probes", R"(
           limit 1
         )) as subscription_code)"};
 
-// A cohort's date queues more grants than Boomstream takes in minutes. They are not late while that queue moves.
+// A lesson's start date can queue more grants than Boomstream accepts in minutes. So `oldest` ignores such grants (no
+// pass, purchase or request behind them) if their course has had one confirmed in the last minute.
 constexpr db::statement count_unfinished{"access.count_unfinished", R"(
     select count(*) filter (where priority = 'fresh') as fresh,
       count(*) filter (where priority = 'backfill') as backfill,
@@ -125,7 +127,7 @@ constexpr db::statement count_unfinished{"access.count_unfinished", R"(
             c.state = 'connected'
             or c.course_id not in (table catalog.v_ended_courses) and c.course_id in (table courses_with_grants)
           )
-      ) as bad,
+      ) as unhealthy_courses,
       (
         select coalesce(extract(epoch from now() - min(o.queued_at)), 0)::int
         from grants o
@@ -158,7 +160,8 @@ constexpr db::statement count_unfinished{"access.count_unfinished", R"(
 constexpr db::statement select_pause{
     "access.select_pause", "select exists (select from accounts.v_boomstream_pause) as paused"};
 
-// A buyer that courses share is in the hands of those whose keys work.
+// When a key fails or recovers, another course may have to take over the buyers that they share, so those students are
+// planned again.
 void mark_changed_courses(db::transaction& tx, const pqxx::result& health)
 {
     for (const auto& row : health)
@@ -212,13 +215,13 @@ void flag_unreadable_api_keys(
             problems[course.course_id] = texts::phrase(problem);
     }
     if (!all.empty())
-        tx.exec(make_rows, all);
+        tx.exec(insert_health_rows, all);
     record_problems(tx, problems);
 }
 
 void schedule_key_probe_now(db::transaction& tx, std::int64_t course_id)
 {
-    tx.exec(set_probe, course_id);
+    tx.exec(make_probe_due, course_id);
 }
 
 std::vector<key_probe> claim_key_probes(
@@ -253,7 +256,7 @@ bool are_writes_paused(db::transaction& tx)
 grant_backlog count_pending_grants(db::transaction& tx)
 {
     const auto r = tx.exec(count_unfinished);
-    return {get<int>(r[0], "fresh"), get<int>(r[0], "backfill"), get<int>(r[0], "bad"),
+    return {get<int>(r[0], "fresh"), get<int>(r[0], "backfill"), get<int>(r[0], "unhealthy_courses"),
         std::chrono::seconds(get<int>(r[0], "oldest"))};
 }
 

@@ -13,8 +13,8 @@
 
 namespace coursegate::boomstream_grant {
 
-// Courses in `healthy_courses` got a response. Courses in `rejected_courses` were rejected because of the key; the value is Boomstream's
-// message. A bad course gets no calls except probes: after 1, 2, 4, … s, and then every 30 s.
+// Boomstream has accepted the keys of `healthy_courses` and rejected those of `rejected_courses`, whose values are its
+// messages. An unhealthy course gets no calls except probes: after 1, 2, 4, … s, and then every 30 s.
 void record_api_key_health(db::transaction& tx, const std::set<std::int64_t>& healthy_courses,
     const std::map<std::int64_t, std::string>& rejected_courses);
 
@@ -34,7 +34,7 @@ struct key_probe
     bool was_unhealthy = false;
 };
 
-// Each is given to one instance.
+// Claims the probes that are due, so that only one instance sends each.
 std::vector<key_probe> claim_key_probes(
     db::transaction& tx, const base::keyring& keys, const std::vector<course_row>& courses);
 
@@ -46,8 +46,8 @@ struct grant_backlog
 {
     int fresh = 0, backfill = 0; // grants not confirmed yet
     int unhealthy_courses = 0;
-    // How long the oldest fresh grant has waited. Counts only grants that we or Boomstream delay, not those
-    // behind a rejected key or a pause.
+    // How long the oldest fresh grant has waited, not counting those held up by a rejected key or by an operator's
+    // pause.
     std::chrono::seconds oldest{0};
 };
 grant_backlog count_pending_grants(db::transaction& tx);

@@ -104,7 +104,7 @@ constexpr db::statement select_courses{"access.select_courses", R"(
         select from catalog.v_access_rules r
         where r.course_id = c.course_id and r.rule = 'always'
       ) as opens_to_all,
-      c.unlock_on_review, reserved_since, reserved_path, reserved_not
+      c.unlock_on_review, reserved_since, reserved_path, reserved_free_lessons
     from catalog.v_courses c
     left join provider_health h using (course_id)
     left join course_versions v using (course_id)
@@ -112,7 +112,7 @@ constexpr db::statement select_courses{"access.select_courses", R"(
       select distinct on (course_id) course_id,
         least(greatest(since, 'epoch'), '9999-12-31') as reserved_since,
         coalesce(path, '') as reserved_path,
-        array_remove(coalesce(free_lessons, '{}'), null) as reserved_not
+        array_remove(coalesce(free_lessons, '{}'), null) as reserved_free_lessons
       from v_reserved_courses
       order by course_id, since
     ) reserved using (course_id))"};

@@ -36,7 +36,7 @@ struct course_row
     std::string api_key_ciphertext;                   // empty: the author gave no key
     bool key_works = true;                            // provider_health.ok
     std::optional<base::time_point> key_dead_since{}; // as in course_settings
-    bool writes_paused = false;                       // to Boomstream, for all courses, by an operator
+    bool writes_paused = false;                       // an operator has paused all writes to Boomstream
     std::optional<courses::reservation> reserved;
     // Some rule of the course is `always`: it concerns accounts that are not enrolled too.
     bool opens_to_all = false;

@@ -56,7 +56,8 @@ void record_seen_subscription(db::transaction& tx, std::int64_t course_id, const
     if (tx.exec(upsert_sighting, course_id, subscription, key_digest).affected_rows() == 0)
         return;
     mark_withheld_grants_dirty(tx, course_id, subscription);
-    mark_shared_students_dirty(tx, course_id); // it may now take over a dead key's buyers
+    mark_shared_students_dirty(
+        tx, course_id); // it may now take over the buyers of a course whose key is dead
 }
 
 void record_unknown_subscription(db::transaction& tx, std::int64_t course_id, const std::string& key_digest,

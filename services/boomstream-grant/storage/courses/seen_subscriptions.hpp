@@ -2,8 +2,8 @@
 // its key has seen the subscription: Boomstream has listed it, its videos or its buyers, or has confirmed a buyer in
 // it. An empty list proves nothing, and neither does a video's status, which outlasts a change of subscription.
 //
-// After a change of key, the course keeps what its students already share until Boomstream has answered the new key.
-// Most new keys belong to the same project, and must not interrupt a video.
+// After a change of key, the course's students keep the shared buyers that they already have until the new key has been
+// checked. Most new keys belong to the same project, and must not interrupt a video.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -25,7 +25,8 @@ std::map<std::string, sighting> load_sightings(db::transaction& tx, const course
 // After a crash before the commit, the next check of the course's videos gets the same answer.
 void record_seen_subscription(db::transaction& tx, std::int64_t course_id, const std::string& key_digest,
     const std::string& subscription);
-// Boomstream does not know the subscription. If this same key has seen it, nothing changes: it may come back.
+// Call it when Boomstream does not know the subscription. Deletes a former key's sighting, but keeps one of the current
+// key, because the subscription may come back.
 void record_unknown_subscription(db::transaction& tx, std::int64_t course_id, const std::string& key_digest,
     const std::string& subscription);
 

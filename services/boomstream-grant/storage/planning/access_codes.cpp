@@ -14,8 +14,8 @@ namespace {
 
 constexpr int code_pool_size = 200;
 
-constexpr db::statement select_taken{
-    "access.select_taken", "select hash_hmac from buyers where hash_hmac = any($1::bytea[])"};
+constexpr db::statement select_used_hmacs{
+    "access.select_used_hmacs", "select hash_hmac from buyers where hash_hmac = any($1::bytea[])"};
 
 // No leading zero: spreadsheets and people drop it.
 base::secret random_code()
@@ -42,7 +42,7 @@ base::secret unused_code(db::transaction& tx, const base::keyring& keys)
             hmacs.push_back(hmac_of_code(keys, code));
             found.emplace(hmacs.back(), std::move(code));
         }
-        for (const auto& row : tx.exec(select_taken, db::bytea_array_param(hmacs)))
+        for (const auto& row : tx.exec(select_used_hmacs, db::bytea_array_param(hmacs)))
             found.erase(db::get_bytes(row, "hash_hmac"));
         for (auto& [hmac, code] : found)
             spare_codes.push_back(std::move(code));
@@ -76,11 +76,11 @@ const std::string& project_codes::project_of(std::int64_t course_id)
 }
 
 project_code project_codes::choose_code(std::vector<known_code>& known_codes, const base::uuid& buyer_id,
-    std::int64_t course_id, int boom_code_version, const std::string& purpose)
+    std::int64_t course_id, int boom_code_version, const std::string& sharing_key)
 {
     base::secret chosen_code;
     for (const auto& existing : known_codes) {
-        if (existing.boom_code_version != boom_code_version || existing.purpose != purpose)
+        if (existing.boom_code_version != boom_code_version || existing.sharing_key != sharing_key)
             continue;
         const bool same_project =
             existing.course_id == course_id ||
@@ -98,7 +98,7 @@ project_code project_codes::choose_code(std::vector<known_code>& known_codes, co
         chosen_code = unused_code(tx_, keys_);
     project_code out{encrypt_access_code(keys_, buyer_id, chosen_code), hmac_of_code(keys_, chosen_code),
         key_digest_of(*std::ranges::find(courses_, course_id, &course_row::course_id))};
-    known_codes.push_back({buyer_id, course_id, boom_code_version, out.ciphertext, purpose});
+    known_codes.push_back({buyer_id, course_id, boom_code_version, out.ciphertext, sharing_key});
     return out;
 }
 

@@ -1,9 +1,10 @@
-// Students' Boomstream access codes. A student has a separate code, nine random digits, in each project (an author's
-// key). A code read from one project unlocks nothing in other projects and can't sign in here. That code serves all
-// groups of the project. In a single subscription each video has its own code.
+// Students' Boomstream access codes, which Boomstream calls hashes. A student has a separate code, nine random digits,
+// in each Boomstream project (an author's API key), so a code read from one project unlocks nothing in another. All
+// group subscriptions of a project share one code. In a single subscription each video has its own.
 //
-// A course may get the key of another project. A group's code that was chosen under the former key is then used only if
-// the new key sees a subscription that has it. A buyer that still waits for its call gets another code.
+// An author may switch a course to another project's key. A group code that was chosen under the former key is then
+// reused only if the new key can see a subscription that has this code. A buyer that has not been sent yet gets a new
+// code.
 //
 // A code is created with its first buyer, in the transaction that inserts the buyer and locks the student's row. It is
 // stored encrypted in the buyer's row and nowhere else. Crash before the commit: the code was never sent anywhere.
@@ -27,17 +28,17 @@ struct known_code
     std::int64_t course_id = 0;
     int boom_code_version = 0;
     std::string ciphertext;
-    std::string purpose{}; // see code_sharing_key()
+    std::string sharing_key{}; // see code_sharing_key()
 };
 
-// Buyers of one student and project share a code if they have the same purpose. Empty for all groups.
+// Buyers of one student and project share a code if this key is equal. It is empty for every group subscription.
 std::string code_sharing_key(const std::string& subscription, const std::string& scope);
 
 struct project_code
 {
     std::string ciphertext; // encrypted for the buyer
     std::string hmac;       // identifies the code without revealing it
-    std::string key_digest; // of the course's key, whose project may know the code already
+    std::string key_digest; // identifies the API key under which the code was chosen
 };
 
 // A new code that no student has: two students with one code would close each other's videos.
@@ -57,7 +58,7 @@ public:
     // Chooses a new buyer's code: the student's existing code in the course's project, or a new code. `known_codes`
     // holds the student's codes; the chosen code is appended.
     project_code choose_code(std::vector<known_code>& known_codes, const base::uuid& buyer_id,
-        std::int64_t course_id, int boom_code_version, const std::string& purpose);
+        std::int64_t course_id, int boom_code_version, const std::string& sharing_key);
 
 private:
     // Courses with the same key are one project. Empty: the course has no readable key.

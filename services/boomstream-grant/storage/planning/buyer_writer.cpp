@@ -5,8 +5,8 @@
 namespace coursegate::boomstream_grant {
 namespace {
 
-// `(state = …) is true` hides a condition from the partial indexes. They look empty to the planner, which would scan them
-// whole for each buyer, but in a burst they hold thousands of rows.
+// `(state = …) is true` keeps the planner from using the partial indexes on `state`, so it looks each buyer up by id.
+// Those indexes are usually empty and so seem cheap to scan, but in a burst they hold thousands of rows.
 
 constexpr db::statement drop_buyers{"access.drop_buyers", R"(
     delete from buyers b

@@ -12,7 +12,8 @@ class buyer_writer
 public:
     buyer_writer();
 
-    // Takes the codes of new buyers from `codes`, which adds them to the student's.
+    // Queues the writes for one student. New buyers get their access codes from `codes`, and these are appended to
+    // `student.codes`.
     void add(loaded_student& student, const buyer_changes& changes, project_codes& codes);
 
     db::bulk_write updates, inserts;

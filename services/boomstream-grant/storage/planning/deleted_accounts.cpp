@@ -5,13 +5,16 @@
 namespace coursegate::boomstream_grant {
 namespace {
 
-// A merge has given these requests to the account that stays. mark_unfinished_dirty() gets the pending ones answered.
+// Moves our copies of a merged account's requests to the surviving account. mark_unfinished_dirty() then queues that
+// account, so the pending ones get their response.
 constexpr db::statement follow_merged_requests{"access.follow_merged_requests", R"(
     update requests r
     set user_id = h.user_id
     from accounts.v_manual_requests h
     where r.user_id = any($1::uuid[]) and h.request_id = r.request_id and h.user_id <> r.user_id)"};
 
+// An unlock that another account holds through the same Stepik ID moves to that account (`heir_id`). The rest is
+// deleted.
 constexpr db::statement erase_unlocks{"access.erase_unlocks", R"(
     with erased as (
       select user_id
@@ -22,7 +25,7 @@ constexpr db::statement erase_unlocks{"access.erase_unlocks", R"(
         where user_id = any($1::uuid[])
       )
     ),
-    doomed as (
+    erased_unlocks as (
       select unlock_id,
         (
           select user_id
@@ -36,11 +39,11 @@ constexpr db::statement erase_unlocks{"access.erase_unlocks", R"(
     inherited as (
       update unlocks k
       set user_id = heir_id
-      from doomed
-      where k.unlock_id = doomed.unlock_id and heir_id is not null
+      from erased_unlocks
+      where k.unlock_id = erased_unlocks.unlock_id and heir_id is not null
     )
     delete from unlocks
-    where unlock_id = any (array(select unlock_id from doomed where heir_id is null)))"};
+    where unlock_id = any (array(select unlock_id from erased_unlocks where heir_id is null)))"};
 
 constexpr db::statement redact_reasons{"access.redact_reasons", R"(
     with closed as (

@@ -35,7 +35,7 @@ constexpr db::statement withdraw_unlocks{"access.withdraw_unlocks", R"(
     using jsonb_to_recordset($1) as t (unlock_id bigint)
     where k.unlock_id = t.unlock_id and not k.is_sent)"};
 
-constexpr db::statement send_unlocks{"access.send_unlocks", R"(
+constexpr db::statement mark_unlocks_sent{"access.mark_unlocks_sent", R"(
     update unlocks k
     set is_sent = true
     from jsonb_to_recordset($1) as t (unlock_id bigint)
@@ -77,7 +77,8 @@ constexpr db::statement update_students{"access.update_students", R"(
 
 struct plan_writes
 {
-    db::bulk_write updates{delete_grants, withdraw_unlocks, send_unlocks, update_requests, update_students};
+    db::bulk_write updates{
+        delete_grants, withdraw_unlocks, mark_unlocks_sent, update_requests, update_students};
     db::bulk_write inserts{save_grants, insert_unlocks, upsert_decisions};
 };
 
@@ -86,7 +87,7 @@ void add_unlock_changes(plan_writes& writes, const base::uuid& user_id, const un
     for (const auto unlock_id : unlocks.withdrawn)
         writes.updates.add(withdraw_unlocks, {{"unlock_id", unlock_id}});
     for (const auto unlock_id : unlocks.sent)
-        writes.updates.add(send_unlocks, {{"unlock_id", unlock_id}});
+        writes.updates.add(mark_unlocks_sent, {{"unlock_id", unlock_id}});
     for (const auto& [course_id, earned] : unlocks.added)
         writes.inserts.add(
             insert_unlocks, {{"user_id", user_id}, {"course_id", course_id}, {"lesson_id", earned.lesson_id},

@@ -122,7 +122,8 @@ student_batch load_locked_students(
     db::transaction& tx, settings_cache& settings, const std::vector<base::uuid>& user_ids)
 {
     const auto results = select_and_read_students(tx, {name_students, {user_ids}}).second;
-    // This plan may see a change whose event is still on its way. The student may be waiting for that.
+    // The plan may see a change whose event has not arrived yet, and the student may be waiting for it. So the default
+    // priority is fresh.
     auto batch = read_student_batch(tx, settings, results, call_priority::fresh);
     for (auto& [user_id, student] : batch.students)
         student.record.is_for_response = true;

@@ -8,9 +8,9 @@ namespace coursegate::boomstream_grant {
 struct claimed_students
 {
     student_batch batch;
-    std::vector<base::uuid> user_ids; // of the marks that were taken, with or without an account
+    std::vector<base::uuid> user_ids; // all that were taken from the queue, even those without an account
     bool is_full = false;             // the limit was reached, so there may be more
-    bool has_locked_students = false; // some were left for the next round, because a response is being stored
+    bool has_locked_students = false; // another transaction holds some, so they were left for the next round
 };
 
 // Takes up to `limit` marked students that no other worker has, and locks them until the transaction ends. It never waits
@@ -18,7 +18,7 @@ struct claimed_students
 claimed_students claim_dirty_students(
     db::transaction& tx, settings_cache& settings, call_priority priority, int limit);
 
-// For students whom this transaction has locked to store responses. Their marks stay.
+// For students whom this transaction has locked to store responses. Their rows in reconcile_queue stay.
 student_batch load_locked_students(
     db::transaction& tx, settings_cache& settings, const std::vector<base::uuid>& user_ids);
 

@@ -14,8 +14,8 @@ using db::get_optional;
 
 namespace {
 
-// Each statement reads named_students into an array, because the planner does not inspect the result of a SELECT. A short
-// visible list would seem cheaper than the generic plan, and replanning each time takes longer than the query.
+// Each statement gets its students as `array(table named_students)`, whose length the planner cannot see. Given a short
+// list as a parameter, PostgreSQL would replan on every call, which takes longer than the query.
 
 // Joins the current account; its columns are NULL if there is none. `at` is not now(): the transaction may be
 // older than the purchase that marked the student, and the purchase would then seem not to have begun.
@@ -125,7 +125,7 @@ constexpr db::statement select_decisions{"access.select_decisions", R"(
     from lesson_decisions
     where user_id = any (array(table named_students)))"};
 
-void read_accounts(const pqxx::result& rows, call_priority unmarked, student_batch& batch)
+void read_accounts(const pqxx::result& rows, call_priority default_priority, student_batch& batch)
 {
     for (const auto& row : rows) {
         if (!get<bool>(row, "has_account"))
@@ -140,7 +140,8 @@ void read_accounts(const pqxx::result& rows, call_priority unmarked, student_bat
             .has_code = get<bool>(row, "has_code"),
             .boom_code_version = get<int>(row, "boom_code_version"),
             .linked_at = is_relinked ? batch.now : get<base::time_point>(row, "linked_at")};
-        student.record.priority = get_optional<call_priority>(row, "marked_priority").value_or(unmarked);
+        student.record.priority =
+            get_optional<call_priority>(row, "marked_priority").value_or(default_priority);
         student.record.recheck_at = get_optional<base::time_point>(row, "recheck_at");
         student.is_row_outdated = is_relinked || get<bool>(row, "reconciled_long_ago");
     }
@@ -206,7 +207,8 @@ void read_request(const pqxx::row& row, loaded_student& student)
 void read_grant(const pqxx::row& row, loaded_student& student)
 {
     auto stored = db::read<grant>(row);
-    // The enums' fallbacks are for readers. A word of a later version must not be planned, and stored, as another.
+    // db::read() maps an unknown enum value to a fallback. A plan would write that back over a newer version's value,
+    // so these columns are parsed again and throw instead.
     stored.state = base::find_enum<grant_state>(get<std::string>(row, "state")).value();
     stored.cause = base::find_enum<grant_cause>(get<std::string>(row, "cause")).value();
     stored.priority = base::find_enum<call_priority>(get<std::string>(row, "priority")).value();
@@ -253,8 +255,7 @@ std::set<std::int64_t> concerned_courses(const student_batch& batch)
         for (const auto& [key, stored] : student.record.grants)
             course_ids.insert(stored.course_id);
         for (const auto& [lesson, verdict] : student.record.verdicts)
-            if (verdict
-                    .is_undeliverable) // It may be all that ties the student to the course, and Health counts it.
+            if (verdict.is_undeliverable) // the Health page counts this row until a plan updates it
                 course_ids.insert(lesson.course_id);
     }
     return course_ids;
@@ -262,7 +263,8 @@ std::set<std::int64_t> concerned_courses(const student_batch& batch)
 
 } // namespace
 
-// The courses come last: a reset must not be judged by the rule that the same transaction has replaced.
+// read_student_batch() relies on this order. The courses are read last, so that if one transaction has both changed a
+// rule and reset a lesson, the plan never sees the reset with the old rule.
 std::vector<db::query> student_queries()
 {
     return {{lock_named_students, {}}, {select_history, {}}, {select_progress, {}}, {select_entitlements, {}},
@@ -271,7 +273,7 @@ std::vector<db::query> student_queries()
 }
 
 student_batch read_student_batch(db::transaction& tx, settings_cache& settings,
-    const std::vector<pqxx::result>& results, call_priority unmarked)
+    const std::vector<pqxx::result>& results, call_priority default_priority)
 {
     student_batch batch;
     batch.courses = parse_course_rows(results.back());
@@ -282,7 +284,7 @@ student_batch read_student_batch(db::transaction& tx, settings_cache& settings,
                 student != batch.students.end())
                 read_row(row, student->second);
     };
-    read_accounts(*next_result++, unmarked, batch);
+    read_accounts(*next_result++, default_priority, batch);
     read_next(read_history);
     read_progress(*next_result++, batch);
     read_next(read_entitlements);

@@ -18,7 +18,7 @@ struct loaded_student
 struct student_batch
 {
     base::time_point now{};                        // by the database's clock
-    std::vector<course_row> courses;               // all of the site
+    std::vector<course_row> courses;               // every course of the site
     course_map settings;                           // of the courses that concern these students
     std::map<base::uuid, loaded_student> students; // by user; only those with an account
 };
@@ -27,8 +27,8 @@ struct student_batch
 // other transaction holds.
 std::vector<db::query> student_queries();
 
-// `results` are those of student_queries(). A student has the priority of their mark, or else `unmarked`.
+// `results` are those of student_queries(). A student who is not in reconcile_queue gets `default_priority`.
 student_batch read_student_batch(db::transaction& tx, settings_cache& settings,
-    const std::vector<pqxx::result>& results, call_priority unmarked);
+    const std::vector<pqxx::result>& results, call_priority default_priority);
 
 } // namespace coursegate::boomstream_grant

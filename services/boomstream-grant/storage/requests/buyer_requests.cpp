@@ -20,7 +20,7 @@ constexpr db::statement end_request{"access.end_request", R"(
         at = now()
     where request_id = $1)"};
 
-constexpr db::statement end_renewed{"access.end_renewed", R"(
+constexpr db::statement end_renewal_requests{"access.end_renewal_requests", R"(
     update buyer_requests r
     set state = 'done',
         detail = 'More devices were allowed.',
@@ -32,7 +32,7 @@ constexpr db::statement end_renewed{"access.end_renewed", R"(
         where b.user_id = r.user_id and b.renew and b.state = 'live'
       ))"};
 
-constexpr db::statement purge{"access.purge",
+constexpr db::statement delete_old_requests{"access.delete_old_requests",
     "delete from buyer_requests where state <> 'pending' and at < now() - interval '30 days'"};
 
 } // namespace
@@ -52,12 +52,12 @@ void finish_buyer_request(
 
 void finish_device_renewals(db::transaction& tx)
 {
-    tx.exec(end_renewed);
+    tx.exec(end_renewal_requests);
 }
 
 void purge_buyer_requests(db::transaction& tx)
 {
-    tx.exec(purge);
+    tx.exec(delete_old_requests);
 }
 
 } // namespace coursegate::boomstream_grant

@@ -26,15 +26,16 @@ struct buyer_request
     std::optional<std::int64_t> lesson_id{}; // of a playback request
 };
 
-// False: the request already exists. finish_buyer_request() ends a request at once, with `detail` as its
-// outcome.
+// Returns false if the request exists already.
 bool add_buyer_request(db::transaction& tx, const buyer_request& request);
+// Ends the request as done or as refused, with `detail` as the message for people.
 void finish_buyer_request(
     db::transaction& tx, const base::uuid& request_id, bool is_done, const std::string& detail);
 
 // Marks requests for new devices as done once their calls are made.
 void finish_device_renewals(db::transaction& tx);
 
+// Deletes the requests that ended more than 30 days ago.
 void purge_buyer_requests(db::transaction& tx);
 
 } // namespace coursegate::boomstream_grant

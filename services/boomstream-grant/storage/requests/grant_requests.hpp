@@ -1,5 +1,5 @@
-// A person's request to unlock, lock or reset a lesson counts as soon as web-gateway has recorded it. This daemon keeps
-// a copy for the response, which the next worker that reconciles the student writes.
+// A person's request to unlock, lock or reset a lesson counts as soon as web-gateway has recorded it. This daemon
+// copies it into access.requests, where the student's next plan stores its outcome.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"

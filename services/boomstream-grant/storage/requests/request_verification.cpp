@@ -19,7 +19,7 @@ constexpr db::statement select_recorded{"accounts.select_recorded", R"(
           or r.user_id = (select merged_into from accounts.v_merged_accounts where user_id = $5)
         )
         and (not $6::boolean or r.undone_at is not null)
-    ) as is_there)"};
+    ) as is_recorded)"};
 
 } // namespace
 
@@ -27,7 +27,7 @@ bool is_request_recorded(db::transaction& tx, const recorded_request& request)
 {
     return db::get<bool>(tx.exec(select_recorded, request.request_id, request.kind, request.course_id,
                              request.lesson_id, request.user_id, request.is_undone)[0],
-        "is_there");
+        "is_recorded");
 }
 
 } // namespace coursegate::boomstream_grant

@@ -75,7 +75,7 @@ const std::string insert_dirty_course_sql = mark_dirty_sql(R"(
           select e.user_id
           from v_entitlements e
           where e.course_id = $1
-          -- Whoever waits for a video is counted by Health, until the lesson is decided again.
+          -- The Health page counts a student as waiting for a video until the lesson is decided again.
           union
           select d.user_id
           from lesson_decisions d
@@ -102,7 +102,8 @@ const std::string insert_dirty_course_sql = mark_dirty_sql(R"(
 const db::statement insert_dirty_course{
     "access.insert_dirty_course", insert_dirty_course_sql, db::plan_each_call};
 
-// Such a grant lacks a scope that its videos need. The two parts repeat the conditions of the partial indexes.
+// A withheld grant is one that lacks a scope that its videos need. The two halves of the union repeat the conditions of
+// the partial indexes.
 const std::string insert_dirty_withheld_sql = mark_dirty_sql(R"(
         select user_id, case when priority = 'fresh' then 'single_change' else 'backfill' end
         from (
@@ -118,7 +119,7 @@ const std::string insert_dirty_withheld_sql = mark_dirty_sql(R"(
 const db::statement insert_dirty_withheld{
     "access.insert_dirty_withheld", insert_dirty_withheld_sql, db::plan_each_call};
 
-// Somebody waits for a grant that is not confirmed.
+// Only students with a pending fresh grant or buyer are urgent, because only they are waiting for a video.
 const std::string insert_dirty_shared_sql = mark_dirty_sql(R"(
         select user_id, case when state = 'pending' and priority = 'fresh' then 'single_change' else 'backfill' end
         from (
@@ -140,7 +141,7 @@ const std::string insert_dirty_shared_sql = mark_dirty_sql(R"(
 const db::statement insert_dirty_shared{
     "access.insert_dirty_shared", insert_dirty_shared_sql, db::plan_each_call};
 
-// A request that waits for a missing prerequisite may wait for weeks.
+// Requests older than a minute are backfill, because one that lacks a prerequisite may stay pending for weeks.
 const std::string insert_dirty_unfinished_sql = mark_dirty_sql(R"(
         select user_id, case when at > now() - interval '1 minute' then 'single_change' else 'backfill' end
         from requests

@@ -47,10 +47,11 @@ int mark_students_dirty(db::transaction& tx, const std::vector<dirty_student>& s
 
 // Marks all students affected by a course change, with backfill priority, and increments the course's version.
 int mark_course_dirty(db::transaction& tx, std::int64_t course_id);
-// Like that, but only the students whose grant waits for the right to share a buyer (domain/plan/shared_buyers.hpp).
+// Also increments the course's version, but marks only the students whose grant may not yet use another course's buyer
+// (domain/plan/shared_buyers.hpp).
 int mark_withheld_grants_dirty(db::transaction& tx, std::int64_t course_id, const std::string& subscription);
 
-// The students who use one subscription both in this course and in another.
+// Marks the students who use the same subscription in this course and in another.
 int mark_shared_students_dirty(db::transaction& tx, std::int64_t course_id);
 
 // Marks students who have requests without an outcome. (Due calls and calls of unknown outcome have their own

@@ -1,6 +1,6 @@
 // A student's row guards their grants and buyers. Rows are locked in id order, so that transactions cannot deadlock.
-// For the same reason students are locked before they are marked in reconcile_queue. Only a round does it the other way
-// round, and it never waits for a student's row.
+// For the same reason students are locked before they are marked in reconcile_queue. Only reconcile_round() takes them
+// in the opposite order, and it never waits for a student's row.
 #pragma once
 
 #include "coursegate/db/statement.hpp"
@@ -15,7 +15,7 @@ inline constexpr db::statement lock_students{"access.lock_students", R"(
     for update)"};
 
 // Returns the students that it could lock without waiting.
-inline constexpr db::statement lock_free_students{"access.lock_free_students", R"(
+inline constexpr db::statement try_lock_students{"access.try_lock_students", R"(
     select user_id
     from students
     where user_id = any($1::uuid[])

@@ -83,6 +83,7 @@ constexpr db::statement add_visitor{"access.add_visitor", R"(
     values ($1, (now() at time zone 'UTC')::date, $2)
     on conflict do nothing)"};
 
+// A buyer is over after its second day, or at once if the video is no longer free ($2 is false).
 constexpr db::statement select_visitors{"access.select_visitors", R"(
     select day::text, hash,
       (day + 2)::timestamp at time zone 'UTC' as ends_at,
@@ -137,10 +138,10 @@ void sync_free_videos(db::transaction& tx)
 }
 
 std::optional<free_video> claim_next_free_video(
-    db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim)
+    db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim_duration)
 {
     const auto writable = decrypt_writable_keys(keys, read_courses(tx));
-    const auto rows = tx.exec(claim_free_video, writable.ids, std::int64_t{claim.count()});
+    const auto rows = tx.exec(claim_free_video, writable.ids, std::int64_t{claim_duration.count()});
     if (rows.empty())
         return std::nullopt;
     auto video = db::read<free_video>(rows[0]);
@@ -157,9 +158,10 @@ bool is_free_video_due_soon(db::transaction& tx)
     return !tx.exec(select_video_due_soon).empty();
 }
 
-bool renew_free_video_claim(db::transaction& tx, const free_video& video, std::chrono::milliseconds claim)
+bool renew_free_video_claim(
+    db::transaction& tx, const free_video& video, std::chrono::milliseconds claim_duration)
 {
-    return tx.exec(renew_claim, video.free_video_id, video.claim_count, std::int64_t{claim.count()})
+    return tx.exec(renew_claim, video.free_video_id, video.claim_count, std::int64_t{claim_duration.count()})
                .affected_rows() == 1;
 }
 

@@ -1,5 +1,6 @@
-// access.free_videos: the videos that visitors may watch. Each has a buyer "visitors" for today and one for
-// yesterday, in a single subscription that the author has named for this alone. The rows follow the catalog.
+// access.free_videos: the videos that visitors may watch. Each has two buyers that all visitors share, today's and
+// yesterday's, in a subscription of type single that the author has set aside for free lessons. The rows follow the
+// catalog.
 //
 // A claim is renewed before each call. After a crash or a lost response, nobody touches the video until that call
 // can no longer take effect. The next attempt reads what Boomstream has (handlers/videos/visitor_buyers.hpp).
@@ -51,13 +52,14 @@ struct free_video
 // Claims the next video that is due, in the course's order, and stores today's code for it. Claims nothing while
 // writes are paused or the course's key does not work.
 std::optional<free_video> claim_next_free_video(
-    db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim);
+    db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim_duration);
 
 // Whether a video is due within 15 s.
 bool is_free_video_due_soon(db::transaction& tx);
 
 // False: another instance has the video now, or writes were paused.
-bool renew_free_video_claim(db::transaction& tx, const free_video& video, std::chrono::milliseconds claim);
+bool renew_free_video_claim(
+    db::transaction& tx, const free_video& video, std::chrono::milliseconds claim_duration);
 
 // Pages give out a code only while it is live.
 void set_visitor_live(db::transaction& tx, const free_video& video, const std::string& hash, bool is_live);
@@ -69,7 +71,7 @@ void record_free_video_done(db::transaction& tx, const free_video& video);
 void record_free_video_failed(db::transaction& tx, const free_video& video,
     std::optional<free_video_problem> problem, const std::string& detail, std::chrono::milliseconds retry_in);
 
-// Wakes this process's loop for them after the commit.
+// Wakes this process's loop for free videos after the commit.
 void wake_free_videos(db::transaction& tx);
 
 } // namespace coursegate::boomstream_grant

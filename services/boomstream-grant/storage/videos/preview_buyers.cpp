@@ -25,10 +25,12 @@ constexpr db::statement insert_preview_buyer{"access.insert_preview_buyer", R"(
     where preview_id = $1
     on conflict do nothing)"};
 
-// The course may have moved to another project, where the deletion can never succeed. The code has long expired.
+// Gives up on deletions that have failed for 30 days, as they do if the course has moved to another project. The code
+// has long expired by then.
 constexpr db::statement abandon_preview_buyers{
     "access.abandon_preview_buyers", "delete from preview_buyers where ends_at < now() - interval '30 days'"};
 
+// A buyer is wanted while its preview is still in the catalog's view. Additions go before deletions.
 constexpr db::statement claim_preview_buyer{"access.claim_preview_buyer", R"(
     with next as (
       select preview_id, p.preview_id is not null as is_wanted
@@ -100,14 +102,14 @@ const db::due_condition preview_buyer_is_due{std::chrono::seconds(2), R"(
     ))"};
 
 std::optional<preview_buyer> claim_next_preview_buyer(
-    db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim)
+    db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim_duration)
 {
     const auto courses = read_courses(tx);
     store_preview_codes(tx, keys);
     tx.exec(abandon_preview_buyers);
     const auto writable = decrypt_writable_keys(keys, courses);
     for (;;) {
-        const auto rows = tx.exec(claim_preview_buyer, writable.ids, std::int64_t{claim.count()});
+        const auto rows = tx.exec(claim_preview_buyer, writable.ids, std::int64_t{claim_duration.count()});
         if (rows.empty())
             return std::nullopt;
         auto buyer = db::read<preview_buyer>(rows[0]);
@@ -122,9 +124,11 @@ std::optional<preview_buyer> claim_next_preview_buyer(
     }
 }
 
-bool renew_preview_claim(db::transaction& tx, const preview_buyer& buyer, std::chrono::milliseconds claim)
+bool renew_preview_claim(
+    db::transaction& tx, const preview_buyer& buyer, std::chrono::milliseconds claim_duration)
 {
-    return tx.exec(extend_preview_claim, buyer.preview_id, buyer.claim_count, std::int64_t{claim.count()})
+    return tx.exec(extend_preview_claim, buyer.preview_id, buyer.claim_count,
+                 std::int64_t{claim_duration.count()})
                .affected_rows() == 1;
 }
 

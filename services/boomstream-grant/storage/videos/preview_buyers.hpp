@@ -34,10 +34,11 @@ extern const db::due_condition preview_buyer_is_due;
 // Stores a code for each new preview, and claims the next buyer to add or delete. A buyer waits while writes are
 // paused or its course's key does not work.
 std::optional<preview_buyer> claim_next_preview_buyer(
-    db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim);
+    db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim_duration);
 
 // False: another instance has the buyer now, or writes were paused.
-bool renew_preview_claim(db::transaction& tx, const preview_buyer& buyer, std::chrono::milliseconds claim);
+bool renew_preview_claim(
+    db::transaction& tx, const preview_buyer& buyer, std::chrono::milliseconds claim_duration);
 
 // These two change nothing if the claim was lost.
 void record_preview_call_done(db::transaction& tx, const preview_buyer& buyer);

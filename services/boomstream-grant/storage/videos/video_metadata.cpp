@@ -47,7 +47,7 @@ constexpr db::statement select_courses_with_due_media{"access.select_courses_wit
     order by next_fetch_at
     limit 1)"};
 
-constexpr db::statement claim_due{"access.claim_due", R"(
+constexpr db::statement claim_due_media{"access.claim_due_media", R"(
     update media
     set next_fetch_at = now() + interval '2 minutes'
     where (course_id, boom_media) in (
@@ -224,7 +224,7 @@ std::optional<videos_due> claim_due_videos(db::transaction& tx, const base::keyr
         return std::nullopt;
     videos_due out;
     out.course_id = db::get<std::int64_t>(due[0], "course_id");
-    for (const auto& row : tx.exec(claim_due, out.course_id, video_batch_size))
+    for (const auto& row : tx.exec(claim_due_media, out.course_id, video_batch_size))
         out.videos.push_back(db::read<due_video>(row));
     const auto course = std::find_if(
         courses.begin(), courses.end(), [&](const course_row& c) { return c.course_id == out.course_id; });

@@ -30,7 +30,8 @@ struct videos_due
     base::secret api_key;
     std::vector<due_video> videos;
     std::string key_digest{};
-    std::map<std::string, bool> is_subscription_known{}; // to Boomstream, where the check has found that out
+    std::map<std::string, bool>
+        is_subscription_known{}; // whether Boomstream knows it; no entry: not found out
 };
 
 // Syncs access.media with the attached videos, and claims the due videos of one course for two minutes. After a crash

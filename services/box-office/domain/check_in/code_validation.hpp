@@ -1,4 +1,4 @@
-// Checks what a scanned code alone can prove.
+// The checks of a scanned code that need no ticket row: its format, signature, show and ticket type.
 #pragma once
 
 #include "domain/check_in/entrance.hpp"

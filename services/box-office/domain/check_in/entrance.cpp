@@ -13,8 +13,9 @@ using texts::msg;
 std::string validate_new_entrance(std::string_view title, const std::vector<entrance>& others)
 {
     auto name = site::validate_line(title, "title", 60, 1);
-    if (std::ranges::any_of(
-            others, [&](const entrance& o) { return o.title == name && o.state != entrance_state::ended; }))
+    if (std::ranges::any_of(others, [&](const entrance& other) {
+            return other.title == name && other.state != entrance_state::ended;
+        }))
         throw site::invalid("title",
             input::error_message{
                 std::string(msg(

@@ -39,7 +39,7 @@ constexpr std::string_view api_name(entrance_state state)
     return "inactive";
 }
 
-// The server's answer to a scan. A scan with one of the first five is stored.
+// The server's answer to a scan. Only scans with the verdicts from `in` to `undone` are stored.
 enum class scan_verdict
 {
     in,

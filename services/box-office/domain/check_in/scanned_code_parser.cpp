@@ -6,10 +6,10 @@ namespace coursegate::box_office {
 
 std::string extract_ticket_code(std::string_view text)
 {
-    // Two bytes each.
+    // The letter keys in upper and then lower case, in the order of `latin`. Each takes two bytes in UTF-8.
     constexpr std::string_view cyrillic = "ЙЦУКЕНГШЩЗФЫІВАПРОЛДЯЧСМИТЬйцукенгшщзфыівапролдячсмить";
     constexpr std::string_view latin = "QWERTYUIOPASSDFGHJKLZXCVBNM";
-    constexpr std::size_t code_length = 127;
+    constexpr std::size_t code_length = 127; // see ticket_code.hpp
     std::string out;
     for (std::size_t i = 0; i < text.size(); ++i) {
         const auto key = i + 1 < text.size() ? cyrillic.find(text.substr(i, 2)) : cyrillic.npos;

@@ -18,12 +18,12 @@ struct reminder_recipient
 {
     base::uuid user_id{};
     bool is_holder = false;
-    bool is_unasked = false;   // admitted only as a student of the course
+    bool has_opted_in = false; // false: admitted only as a student, as staff or by a gift
     bool has_entrance = false; // holds a ticket for the venue
 };
 
-// A ticket holder has opted in, so the one-hour reminder ignores quiet hours and sender
-// limits. A course's student has not.
+// A ticket holder's one-hour reminder is urgent, so it ignores quiet hours. The sender's limits apply only to a
+// recipient who has not opted in.
 events::notification_requested reminder_notification(
     const show& show, reminder_step step, const reminder_recipient& recipient, base::time_point now);
 

@@ -21,7 +21,7 @@ struct participant
 
 BOOST_DEFINE_ENUM_CLASS(attendee_status, registered, attended, no_show, waitlist)
 
-// Whether a person has bought the seller's other products.
+// Selects the people who have, or have not, bought the seller's other products.
 BOOST_DEFINE_ENUM_CLASS(purchase_filter, yes, no)
 
 struct attendee_segment

@@ -57,13 +57,13 @@ events::notification_requested show_change_notification(const show& before, cons
         recipient, "show/" + base::to_string(after.show_id) + "/" + std::to_string(after.sequence),
         change_notification_heading(before, after), change_notification_text(before, after),
         {{"title", after.title}});
-    if (after.is_cancelled()) // telegram-bot lets such a key pass the sender's daily limit
+    if (after.is_cancelled()) // telegram-bot exempts a key with this suffix from the sender's daily limit
         notification.deduplication_key += "/cancelled";
     if (!after.is_online)
         notification.values["venue"] = after.venue;
     notification.times = {{"when", after.starts_at}, {"before", before.starts_at}, {"over", after.ends_at}};
     notification.set_event_zone(after.time_zone, !after.is_online);
-    // Turning reminders off must not send anybody to a venue in vain.
+    // Only a course's online shows can be muted: somebody who missed the change of a venue event would travel in vain.
     const bool can_be_muted = !has_opted_in && after.is_for_course() && before.is_online;
     notification.topic = can_be_muted ? "events" : events::topics::account;
     if (after.is_live && after.is_online && !after.is_cancelled())

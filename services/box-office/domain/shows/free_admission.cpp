@@ -29,19 +29,19 @@ bool ticket_type_gives_more(
 } // namespace
 
 std::optional<std::string> field_extending_free_admission(const show& before, const show& after,
-    const std::vector<ticket_type>& kinds_before, const std::vector<ticket_type>& ticket_types,
+    const std::vector<ticket_type>& types_before, const std::vector<ticket_type>& ticket_types,
     bool has_channel)
 {
-    if (!has_channel && std::ranges::all_of(kinds_before, is_almost_free))
+    if (!has_channel && std::ranges::all_of(types_before, is_almost_free))
         return std::nullopt;
     bool has_free_guests = after.is_for_course();
     bool has_unlimited_free_seats = has_free_guests;
     for (const auto& type : ticket_types) {
-        const auto old = std::ranges::find(kinds_before, type.ticket_type_id, &ticket_type::ticket_type_id);
-        const bool is_new = old == kinds_before.end();
+        const auto old = std::ranges::find(types_before, type.ticket_type_id, &ticket_type::ticket_type_id);
+        const bool is_new = old == types_before.end();
         if (!is_almost_free(type) && (is_new || !is_almost_free(*old)))
             continue;
-        // With a price on its type, a free ticket would pass for a paid one when the show is moved.
+        // Pricing a free type counts, too: its free tickets would look paid, and escape the `ends_at` check below.
         if (is_new || (has_channel && !is_almost_free(type)) ||
             ticket_type_gives_more(before, *old, after, type))
             return "ticket_types";

@@ -1,4 +1,5 @@
-// Free tickets can give what others pay for: a seat or the recording of a paid show, or a private channel.
+// Detects an edit that gives free tickets more of what others pay for: seats, the recording of a paid show, or a
+// private channel. Such an edit requires the `free_access` permission.
 #pragma once
 
 #include "domain/shows/show.hpp"
@@ -9,9 +10,9 @@
 
 namespace coursegate::box_office {
 
-// The field whose change gives more of these away, if any. `ticket_types` is merge_ticket_types() of `kinds_before`.
+// Returns the name of the field that does so, if any. `ticket_types` is merge_ticket_types() of `types_before`.
 std::optional<std::string> field_extending_free_admission(const show& before, const show& after,
-    const std::vector<ticket_type>& kinds_before, const std::vector<ticket_type>& ticket_types,
+    const std::vector<ticket_type>& types_before, const std::vector<ticket_type>& ticket_types,
     bool has_channel);
 
 } // namespace coursegate::box_office

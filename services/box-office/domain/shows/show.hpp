@@ -1,7 +1,7 @@
 // A show and its ticket types. The interface calls a show an "event".
 //
-// Sales stop at the announced end, but a stream may run over. Students and season pass holders need a pass for a
-// seat, or for an online show with limited capacity.
+// Sales stop at the announced end, but a stream may run over. Students and season pass holders reserve a place at a
+// venue, or in an online show with limited capacity, by ordering the show's "pass": a hidden free ticket type.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -36,7 +36,7 @@ struct show
     bool is_online = false;
     std::string venue;             // the venue address; empty for an online show
     std::string join_url;          // of an online show that is not streamed here; may still be empty
-    std::optional<int> capacity{}; // capacity, excluding stream-only tickets; nullopt: unlimited
+    std::optional<int> capacity{}; // excludes stream-only tickets; nullopt: unlimited
     show_audience audience = show_audience::tickets;
     show_state state = show_state::draft;
     int sequence = 0; // increments with each change that people are notified of
@@ -49,7 +49,7 @@ struct show
 
     texts::event_zone zone() const { return {time_zone, !is_online}; }
     bool has_venue_and_stream() const { return is_live && !is_online; }
-    bool has_studio() const { return is_live && !is_draft(); } // stage knows no draft
+    bool has_studio() const { return is_live && !is_draft(); } // stage does not see drafts
     bool is_draft() const { return state == show_state::draft; }
     bool is_cancelled() const { return state == show_state::cancelled; }
     bool is_for_course() const { return audience == show_audience::course; }
@@ -69,7 +69,7 @@ struct show
 // Column: tickets.ticket_types.admits_to.
 BOOST_DEFINE_ENUM_CLASS(admission_scope, entrance, stream, both)
 
-// Whether such a ticket counts against the show's capacity, and passes its entrances.
+// Whether such a ticket counts against the show's capacity, and is admitted at its entrances.
 constexpr bool takes_seat(admission_scope scope)
 {
     switch (scope) {

@@ -20,11 +20,11 @@ struct show_input
 {
     // `state` is one of editable_show_states. number, sequence, version, updated_at and poster_id are not read.
     show details;
-    // Those on sale; the show's other ticket types are no longer sold. A nil ticket_type_id means the show's ticket type with
-    // the same title, else a new ticket type.
+    // The types to sell; the show's other types are taken off sale. A nil ticket_type_id means the show's type with the
+    // same title, or else a new type.
     std::vector<ticket_type> ticket_types{};
     std::optional<std::string> poster{}; // a JPEG; empty: remove the poster; nullopt: keep it
-    std::optional<int> version{};        // that the author has seen, 0 for a new show; nullopt: any
+    std::optional<int> version{};        // for optimistic locking; 0: a new show; nullopt: skip the check
 };
 
 } // namespace coursegate::box_office

@@ -35,7 +35,8 @@ void normalize_ticket_types(show_input& desired)
     if (desired.ticket_types.size() > max_ticket_types)
         throw site::invalid("ticket_types", "An event can have up to 8 ticket types.");
     std::set<std::string> titles;
-    std::set<bool> free; // the venue and the stream may each have a free ticket type
+    std::set<bool>
+        free_scopes; // by takes_seat(): the venue and the stream may each have one free ticket type
     for (std::size_t i = 0; i < desired.ticket_types.size(); ++i) {
         auto& type = desired.ticket_types[i];
         type.title = validate_required_text(type.title, ticket_type_field_name(i, "title"), 40);
@@ -46,7 +47,7 @@ void normalize_ticket_types(show_input& desired)
             type.admits_to = admission_scope::both;
         if (!recording_days_of(desired.details, type))
             type.recording_days.reset();
-        if (type.amount == 0 && !free.insert(takes_seat(type.admits_to)).second)
+        if (type.amount == 0 && !free_scopes.insert(takes_seat(type.admits_to)).second)
             throw site::validation_error(ticket_type_field_name(i, "amount"),
                 msg("Only one ticket type can be free, so that no one gets two free seats."));
         if (type.currency != desired.ticket_types.front().currency)
@@ -89,8 +90,8 @@ std::vector<ticket_type> merge_ticket_types(
                        desired.ticket_types, type.ticket_type_id, &ticket_type::ticket_type_id) == 0;
         });
         if (stored == all.end()) {
-            if (!requested.ticket_type_id.is_nil() &&
-                !desired.version) // else somebody may have deleted the ticket type meanwhile
+            // With a version, the type may have been deleted by a concurrent edit, which save_show() reports.
+            if (!requested.ticket_type_id.is_nil() && !desired.version)
                 throw site::invalid(
                     ticket_type_field_name(i, "ticket_type_id"), "Unknown or duplicate ticket type.");
             ticket_type added;
@@ -114,31 +115,31 @@ std::vector<ticket_type> merge_ticket_types(
 }
 
 void reject_sold_ticket_downgrade(const seat_counter& taken_seats, const show& before,
-    const show_input& desired, const std::vector<ticket_type>& kinds_before,
+    const show_input& desired, const std::vector<ticket_type>& types_before,
     const std::vector<ticket_type>& ticket_types)
 {
     const auto& show = desired.details;
-    for (std::size_t i = 0; i < kinds_before.size(); ++i) {
-        const auto &old = kinds_before[i], &k = ticket_types[i];
-        const auto days = recording_days_of(show, k), sold_days = recording_days_of(before, old);
+    for (std::size_t i = 0; i < types_before.size(); ++i) {
+        const auto &old = types_before[i], &type = ticket_types[i];
+        const auto days = recording_days_of(show, type), sold_days = recording_days_of(before, old);
         const bool loses_days = days.value_or(-1) < sold_days.value_or(-1);
         // A sold ticket neither loses its seat nor gets one that the venue may not have.
-        const bool moves = show.has_venue_and_stream() && !before.is_online &&
-                           takes_seat(k.admits_to) != takes_seat(old.admits_to);
-        if ((!loses_days && !moves) || taken_seats(k.ticket_type_id) == 0)
+        const bool changes_seat = show.has_venue_and_stream() && !before.is_online &&
+                                  takes_seat(type.admits_to) != takes_seat(old.admits_to);
+        if ((!loses_days && !changes_seat) || taken_seats(type.ticket_type_id) == 0)
             continue;
         if (!show.is_live)
             throw site::validation_error("is_live",
                 msg("The live stream cannot be removed because tickets that include it have been sold."));
-        const auto row =
-            static_cast<std::size_t>(std::ranges::find(desired.ticket_types, k.title, &ticket_type::title) -
-                                     desired.ticket_types.begin());
-        if (moves || !days)
+        const auto row = static_cast<std::size_t>(
+            std::ranges::find(desired.ticket_types, type.title, &ticket_type::title) -
+            desired.ticket_types.begin());
+        if (changes_seat || !days)
             throw site::validation_error(ticket_type_field_name(row, "admits_to"),
                 msg("“{kind}” tickets have been sold, so their admission cannot be changed. Stop selling them "
                     "and add a new ticket type."),
                 {{"kind", old.title}});
-        throw site::validation_error(k.is_enabled && (k.recording_days || old.recording_days)
+        throw site::validation_error(type.is_enabled && (type.recording_days || old.recording_days)
                                          ? ticket_type_field_name(row, "recording_days")
                                          : "recording_days",
             msg("“{kind}” tickets have been sold with recording access. The number of days must be at "

@@ -29,9 +29,9 @@ std::vector<ticket_type> merge_ticket_types(
     const seat_counter& taken_seats, const show_input& desired, std::vector<ticket_type> all);
 
 // Tickets that are sold or held keep their venue admission, their stream and their days of recording. `ticket_types` is
-// merge_ticket_types() of `kinds_before`.
+// merge_ticket_types() of `types_before`.
 void reject_sold_ticket_downgrade(const seat_counter& taken_seats, const show& before,
-    const show_input& desired, const std::vector<ticket_type>& kinds_before,
+    const show_input& desired, const std::vector<ticket_type>& types_before,
     const std::vector<ticket_type>& ticket_types);
 
 // Rejects a new, almost free price for a paid show. It applies to team members without the `free_access` permission.

@@ -9,11 +9,13 @@
 
 namespace coursegate::box_office {
 
-// The start for those who watch a venue's stream from another zone; otherwise empty.
+// Returns the start in the reader's time zone, if the show is streamed and its venue is in another zone. Else empty.
 inline std::string format_stream_start(const texts::localizer& tr, const show& show)
 {
-    const auto own = tr.format_event_time(show.starts_at, {show.time_zone});
-    return show.is_live && own != tr.format_event_time(show.starts_at, show.zone()) ? own : std::string();
+    const auto in_reader_zone = tr.format_event_time(show.starts_at, {show.time_zone});
+    return show.is_live && in_reader_zone != tr.format_event_time(show.starts_at, show.zone())
+               ? in_reader_zone
+               : std::string();
 }
 
 // A search for the address, which phones open in their map application.

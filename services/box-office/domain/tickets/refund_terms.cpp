@@ -39,8 +39,8 @@ refund_terms calculate_refund_terms(
     out.amount = policy->price;
     if (out.amount.parts == 0)
         return out;
-    // Nobody should lose a part of the price because the seller has cancelled the show.
-    const int percent = policy->percent;
+    // For a cancelled show, a partial refund becomes a request for the full price.
+    const int percent = policy->percent; // 0: the schedule grants nothing, so the seller decides
     out.needs_approval = percent == 0 || (ticket.is_cancelled && percent < 100);
     if (!out.needs_approval) {
         out.percent = percent;

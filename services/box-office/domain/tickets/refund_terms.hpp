@@ -1,13 +1,13 @@
 // Decides whether a ticket can be returned, and for how much.
 //
-// A refund schedule is the seller's consent in advance, so the seat can be resold at once.
+// A refund that the seller's refund schedule grants needs no approval, so the seat can be resold at once.
 //
 // A buyer cannot request a refund of the whole order once a ticket is scanned or transferred, or the show has begun.
 // The seller can always refund: unused tickets go first, scanned ones last. An open dispute changes nothing. A season
 // pass that has admitted its holder has no refund button.
 //
-// Watching uses as many tickets as play at once. They can then be neither returned nor transferred, but are still
-// valid at the entrance. Postponing a show by 12 hours or more makes its tickets unused again.
+// Watching on N devices at once marks N tickets as used. They can then be neither returned nor transferred, but are
+// still valid at the entrance. Postponing a show by 12 hours or more makes its tickets unused again.
 #pragma once
 
 #include "domain/tickets/ticket.hpp"

@@ -40,9 +40,9 @@ std::string derive_public_key(const base::secret& private_key)
     return out;
 }
 
-std::string sign_ticket_code(const code_payload& facts, const base::secret& private_key)
+std::string sign_ticket_code(const code_payload& payload, const base::secret& private_key)
 {
-    auto bytes = encode_unsigned_code(facts);
+    auto bytes = encode_unsigned_code(payload);
     const auto key = load_private_key(private_key);
     const signing_context signing(EVP_MD_CTX_new(), EVP_MD_CTX_free);
     auto size = signature_size;

@@ -32,9 +32,9 @@ std::string signed_ticket_code(
 
 bool is_authentic_code(std::string_view code, const std::vector<public_key>& accepted)
 {
-    const auto facts = parse_ticket_code(code);
-    return facts && std::ranges::any_of(accepted, [&](const public_key& k) {
-        return k.number == facts->key && is_signed_by(code, k.key);
+    const auto payload = parse_ticket_code(code);
+    return payload && std::ranges::any_of(accepted, [&](const public_key& k) {
+        return k.number == payload->key && is_signed_by(code, k.key);
     });
 }
 

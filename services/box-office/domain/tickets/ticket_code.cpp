@@ -18,13 +18,13 @@ char to_ascii_upper(char c)
 
 } // namespace
 
-std::string encode_unsigned_code(const code_payload& facts)
+std::string encode_unsigned_code(const code_payload& payload)
 {
-    std::string bytes{code_format, static_cast<char>(facts.key)};
-    for (const auto number : {facts.show, facts.ticket})
+    std::string bytes{code_format, static_cast<char>(payload.key)};
+    for (const auto number : {payload.show, payload.ticket})
         for (const unsigned shift : {24U, 16U, 8U, 0U})
             bytes += static_cast<char>(number >> shift & 255U);
-    bytes += {static_cast<char>(facts.kind), static_cast<char>(facts.issue)};
+    bytes += {static_cast<char>(payload.kind), static_cast<char>(payload.issue)};
     bytes.resize(payload_size + signature_size);
     return bytes;
 }

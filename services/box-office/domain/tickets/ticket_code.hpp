@@ -16,7 +16,7 @@
 
 namespace coursegate::box_office {
 
-// The `number` of each row, not its id.
+// The signing key, show, ticket and ticket type (`kind`) by their `number`, not their id, and ticket::issue.
 struct code_payload
 {
     std::uint8_t key = 0;
@@ -32,7 +32,7 @@ inline constexpr std::size_t payload_size = 15;
 inline constexpr std::size_t signature_size = 64;
 
 // The payload, followed by a zeroed signature (domain/tickets/signature.hpp).
-std::string encode_unsigned_code(const code_payload& facts);
+std::string encode_unsigned_code(const code_payload& payload);
 std::string to_crockford(std::string_view bytes);
 // Payload and signature; empty unless `code` is a whole code whose bits after the last byte are zero.
 std::string decode_code_bytes(std::string_view code);

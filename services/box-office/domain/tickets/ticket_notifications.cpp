@@ -34,9 +34,9 @@ std::string transfer_deduplication_key(const ticket& ticket)
 // Only the buyer learns the price.
 std::string delivery_details(const ticket_delivery& delivery, const show& show, const texts::localizer& tr)
 {
-    const auto& t = delivery.tickets.front();
-    auto out = (t.has_entrance ? show.venue : tr.text(msg("Online"))) + "\n" + t.ticket_type_title + " × " +
-               std::to_string(delivery.tickets.size());
+    const auto& first = delivery.tickets.front();
+    auto out = (first.has_entrance ? show.venue : tr.text(msg("Online"))) + "\n" + first.ticket_type_title +
+               " × " + std::to_string(delivery.tickets.size());
     if (delivery.occasion == delivery_occasion::made && !delivery.is_gift)
         out += "\n" + tr.text(msg("Order {number}. Total: {total}"),
                           {{"number", std::to_string(delivery.order_number)},
@@ -95,10 +95,10 @@ events::notification_requested refund_requested_notification(const ticket& ticke
 }
 
 events::notification_requested tickets_returned_notification(
-    const std::vector<ticket>& returned, const base::uuid& return_id, bool has_asked)
+    const std::vector<ticket>& returned, const base::uuid& return_id, bool has_opted_in)
 {
     const auto& ticket = returned.front();
-    auto notification = ticket_notification(events::sender::course_update(ticket.course_id, has_asked),
+    auto notification = ticket_notification(events::sender::course_update(ticket.course_id, has_opted_in),
         ticket, ticket.holder_id.value(),
         "tickets/" + base::to_string(ticket.order_id) + "/returned/" + base::to_string(return_id),
         msg("Your ticket is no longer valid"),

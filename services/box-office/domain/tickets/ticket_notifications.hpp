@@ -27,7 +27,7 @@ events::notification_requested refund_requested_notification(const ticket& ticke
 // Tells the holder that these tickets to one show are no longer valid. An order that is paid again brings its tickets
 // back, so each return needs its own `return_id`.
 events::notification_requested tickets_returned_notification(
-    const std::vector<ticket>& returned, const base::uuid& return_id, bool has_asked);
+    const std::vector<ticket>& returned, const base::uuid& return_id, bool has_opted_in);
 
 // Tells the holder that the seller has declined the refund.
 events::notification_requested refund_declined_notification(const ticket& ticket);

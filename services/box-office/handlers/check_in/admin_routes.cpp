@@ -68,7 +68,7 @@ nlohmann::json arrivals_chart_data(const site::page_translator& tr, const check_
             next += quarter)
         {
             chart.points.push_back(
-                {site::format_date_time(next, tr.seen_by).substr(11, 5), tr.format_time(next)});
+                {site::format_date_time(next, tr.page_reader).substr(11, 5), tr.format_time(next)});
             chart.series.front().values.emplace_back(next == interval.since ? interval.checked_in : 0);
         }
     return site::chart_json(chart);
@@ -85,13 +85,13 @@ nlohmann::json check_in_page_data(
     nlohmann::json data{{"wide", true}, {"show_id", base::to_string(show.show_id)},
         {"header", event_header_data(ctx, viewer, show, "check_in")},
         {"zone", site::format_time_zone(tr, show.time_zone, show.starts_at)},
-        {"once", base::to_string(base::new_uuid())}, {"edits", rights_of(viewer).can_edit(show.course_id)},
+        {"once", base::to_string(base::new_uuid())}, {"may_edit", rights_of(viewer).can_edit(show.course_id)},
         {"is_without_tickets", show.is_for_course() && show.is_online},
         {"is_closed", show.is_cancelled() || show.is_over(tr.now())}, {"in", report.checked_in},
         {"all", report.tickets}, {"has_entries", report.checked_in > 0},
         {"by_entrance", site::json_of(report.by_entrance)},
         {"duplicates", invalid_entries_view(report.duplicates, tr)},
-        {"has_doubles", !report.duplicates.empty()}, {"invalid", invalid_entries_view(report.invalid, tr)},
+        {"has_duplicates", !report.duplicates.empty()}, {"invalid", invalid_entries_view(report.invalid, tr)},
         {"has_invalid", !report.invalid.empty()}};
     data["arrivals"] = arrivals_chart_data(tr, report);
     for (const auto& entrance : list_entrances(tx, show.show_id)) {
@@ -135,13 +135,14 @@ async::task<http::response> handle_add_entrance(
     const auto show_id = site::path_uuid(request, "id");
     auto form = site::submitted_form(request);
     const auto title = form.text("title");
-    const auto call = site::form_idempotency_key(viewer, request, form);
+    const auto idempotency_key = site::form_idempotency_key(viewer, request, form);
     form.reject_unread_fields();
     auto error =
         co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
-            site::run_idempotent(tx, ctx.keys, call, [&] {
-                const auto s = lock_editable_show(tx, viewer, show_id);
-                add_entrance(tx, ctx.keys, viewer.as_actor(request), s, title, can_view_attendees(viewer, s));
+            site::run_idempotent(tx, ctx.keys, idempotency_key, [&] {
+                const auto show = lock_editable_show(tx, viewer, show_id);
+                add_entrance(
+                    tx, ctx.keys, viewer.as_actor(request), show, title, can_view_attendees(viewer, show));
                 return site::stored_response{204, {}};
             });
         }));

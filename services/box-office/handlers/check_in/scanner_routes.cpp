@@ -1,4 +1,5 @@
-// The routes behind a scanner link. The secret in the URL is the only credential. Crashes: storage/check_in/scanner_sync.hpp.
+// The routes behind a scanner link. The secret in the URL is the only credential. storage/check_in/scanner_sync.hpp
+// explains what happens after a crash.
 #include "domain/check_in/scanned_code_parser.hpp"
 #include "handlers/check_in/routes.hpp"
 #include "storage/check_in/scanner_sync.hpp"
@@ -46,21 +47,22 @@ struct scanner_form
     std::string search{};
 };
 
-// The id follows from the form and the ticket: a reload repeats the verdict, and another ticket gets its own.
+// The scan's id is a hash of the form's nonce and the ticket. So a resubmitted form gets the same verdict, while
+// another ticket that is sent with the same nonce is a new scan.
 scanner_form parse_scanner_form(const http::request& request)
 {
     auto form = site::submitted_form(request);
     const auto nonce = site::validate_uuid(form.text("once"), "once");
     const auto code_text = form.text_or("code", "");
     const auto number = form.text_if_sent("number");
-    scan out{nonce, extract_ticket_code(code_text), std::nullopt, base::now()};
+    scan out{.scan_id = nonce, .code = extract_ticket_code(code_text), .scanned_at = base::now()};
     out.is_undone = number && form.text_if_sent("undo");
     form.reject_unread_fields();
     if (number)
         out.number = site::validate_number(*number, "number", 1, INT32_MAX);
     else if (is_attendee_search(code_text))
-        return {std::nullopt, site::validate_line(code_text, "code", 100)};
-    if (!out.is_undone) { // the form that undoes has the scan's own id
+        return {.search = site::validate_line(code_text, "code", 100)};
+    if (!out.is_undone) { // in the undo form, the nonce already is the id of the scan to undo
         const auto hash = base::sha256(base::to_string(nonce) + number.value_or(out.code));
         std::copy_n(hash.begin(), out.scan_id.bytes.size(), out.scan_id.bytes.begin());
     }
@@ -82,7 +84,7 @@ async::task<http::response> scanner_page(const context& ctx, http::request& requ
         if (entrance.state != entrance_state::open)
             return out;
         if (!form.search.empty()) {
-            out["matches"] = site::json_of(search_tickets_at_door(tx, entrance, form.search));
+            out["matches"] = site::json_of(search_tickets_at_entrance(tx, entrance, form.search));
             out["has_no_match"] = out["matches"].empty();
         }
         if (form.submitted_scan && form.submitted_scan->is_undone)

@@ -19,8 +19,8 @@
 namespace coursegate::box_office {
 namespace {
 
-// `key` gets the name `name`.
-nlohmann::json revenue_json(const std::vector<revenue_row>& rows, const std::string& name)
+// Each row's `key` is written as the member `key_name`, or left out if that is empty.
+nlohmann::json revenue_json(const std::vector<revenue_row>& rows, const std::string& key_name)
 {
     auto out = nlohmann::json::array();
     for (const auto& row : rows) {
@@ -28,8 +28,8 @@ nlohmann::json revenue_json(const std::vector<revenue_row>& rows, const std::str
         out.push_back({{"currency", row.currency}, {"seats", row.seats},
             {"paid", base::to_decimal_string({row.paid, currency})},
             {"refunded", base::to_decimal_string({row.refunded, currency})}});
-        if (!name.empty())
-            out.back()[name] = row.key;
+        if (!key_name.empty())
+            out.back()[key_name] = row.key;
     }
     return out;
 }
@@ -49,11 +49,11 @@ nlohmann::json overview_data(const show& show, const show_analytics& analytics)
     auto data = analytics_json(analytics);
     for (auto& row : data["ticket_types"]) {
         row["has_limit"] = !row["free"].is_null();
-        row["has_line"] = row["waiting"] != 0;
+        row["has_waitlist"] = row["waiting"] != 0;
     }
     data.update({{"show_id", base::to_string(show.show_id)}, {"title", show.title},
-        {"sells", !show.is_draft() && !analytics.ticket_types.empty()},
-        {"has_limit", analytics.free.has_value()}, {"has_line", analytics.waiting > 0},
+        {"has_ticket_sales", !show.is_draft() && !analytics.ticket_types.empty()},
+        {"has_limit", analytics.free.has_value()}, {"has_waitlist", analytics.waiting > 0},
         {"has_held", analytics.held > 0}, {"has_seasons", analytics.season_pass_tickets > 0},
         {"lacks_tickets", analytics.orders_without_ticket > 0}});
     return data;
@@ -68,20 +68,20 @@ async::task<http::response> overview_page(const context& ctx, http::request& req
     show show;
     show_status status;
     event_funnel funnel;
-    const auto numbers = co_await ctx.db.snapshot([&](db::transaction& tx) {
+    const auto analytics = co_await ctx.db.snapshot([&](db::transaction& tx) {
         show = load_viewable_show(tx, viewer, show_id);
         status = load_show_status(tx, show);
         funnel = load_event_funnel(tx, show, site::rights_of(viewer));
         return load_show_analytics(tx, show);
     });
     const site::page_translator tr(ctx.pages, viewer);
-    auto data = overview_data(show, numbers);
+    auto data = overview_data(show, analytics);
     data["header"] = event_header_data(ctx, viewer, show, "overview");
     data["status"] = show_status_data(ctx, viewer, show, status);
-    data["funnel"] = event_funnel_data(tr, viewer, show, funnel, numbers);
+    data["funnel"] = event_funnel_data(tr, viewer, show, funnel, analytics);
     data["from"] = source;
     if (!source.empty())
-        data["counting_link"] = ctx.site_url + show.path() + "?from=" + base::percent_encode(source);
+        data["tracking_link"] = ctx.site_url + show.path() + "?from=" + base::percent_encode(source);
     auto part = ctx.pages.render_content("event_overview", data, reader_of(viewer));
     part.is_wide = true;
     co_return to_response(part);
@@ -92,13 +92,13 @@ async::task<http::response> get_analytics_route(
 {
     const auto show_id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
-    const auto numbers = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto s = load_viewable_show(tx, viewer, show_id);
-        auto out = analytics_json(load_show_analytics(tx, s));
-        out["funnel"] = event_funnel_json(load_event_funnel(tx, s, site::rights_of(viewer)));
+    const auto analytics = co_await ctx.db.snapshot([&](db::transaction& tx) {
+        const auto show = load_viewable_show(tx, viewer, show_id);
+        auto out = analytics_json(load_show_analytics(tx, show));
+        out["funnel"] = event_funnel_json(load_event_funnel(tx, show, site::rights_of(viewer)));
         return out;
     });
-    co_return http::response::json(200, numbers);
+    co_return http::response::json(200, analytics);
 }
 
 } // namespace

@@ -71,7 +71,7 @@ nlohmann::json filter_chips(const site::page_translator& tr, const show& show,
     };
     const bool has_begun =
         count({attendee_status::attended}) > 0 || (!show.is_cancelled() && show.starts_at <= tr.now());
-    add_status(msg("Registered"), attendee_status::registered, true);
+    add_status(msg("Registered"), attendee_status::registered, /*applies=*/true);
     add_status(msg("Attended"), attendee_status::attended, has_begun);
     add_status(msg("No-shows"), attendee_status::no_show, has_begun);
     add_status(msg("Waitlist"), attendee_status::waitlist, count({attendee_status::waitlist}) > 0);
@@ -111,11 +111,11 @@ void add_attendee_rows(nlohmann::json& data, db::transaction& tx, const texts::l
 {
     attendee_filter filter{.text = params.text, .limit = attendees_per_page + 1, .offset = params.offset};
     filter.people.emplace();
-    for (const auto& p : people)
-        if (params.segment.contains(p))
-            filter.people->push_back(p.user_id);
+    for (const auto& person : people)
+        if (params.segment.contains(person))
+            filter.people->push_back(person.user_id);
     if (params.segment.status == attendee_status::registered && !params.segment.bought)
-        filter.people->emplace_back(); // the ticket of a deleted account still admits
+        filter.people->emplace_back(); // a nil id includes the tickets of deleted accounts, which still admit
     auto rows = list_attendees(tx, viewer, show.show_id, filter);
     if (site::drop_extra_row(rows, attendees_per_page))
         data["more"] = params.at_offset(params.offset + attendees_per_page);
@@ -144,7 +144,7 @@ nlohmann::json attendees_page_data(db::transaction& tx, const context& ctx, cons
         throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
             "The sales permission is required.", "bought");
     const auto people = list_participants(tx, show.show_id, with_purchases);
-    const bool is_check_in = is_check_in_open(tx, show);
+    const bool is_check_in_time = is_check_in_open(tx, show);
     const bool is_open = show.state == show_state::announced && !show.is_over(tr.now());
     auto data = filter_chips(tr, show, people, params.segment, with_purchases);
     data.update(
@@ -152,22 +152,22 @@ nlohmann::json attendees_page_data(db::transaction& tx, const context& ctx, cons
             {"path", show.staff_path() + "/people"}, {"here_query", params.at_offset(params.offset)},
             {"q", params.text}, {"status", base::name_of(params.segment.status)},
             {"bought", params.segment.bought ? base::name_of(*params.segment.bought) : ""},
-            {"may_check_in", is_check_in && may_edit(site::right::sales)},
-            {"awaits_check_in", is_open && !show.is_online && !is_check_in},
+            {"may_check_in", is_check_in_time && may_edit(site::right::sales)},
+            {"awaits_check_in", is_open && !show.is_online && !is_check_in_time},
             {"may_add_guest", is_open && !show.is_for_course() && may_edit(site::right::free_access)},
             {"is_for_course", show.is_for_course() && show.is_online && !show.capacity}});
-    // As on the scanners.
+    // Check-in times are in the show's time zone, as on the scanners.
     const texts::localizer at_venue(ctx.pages.translations(), {viewer.language, show.time_zone});
     add_attendee_rows(data, tx, at_venue, viewer, show, people, params);
     data["has_people"] = !people.empty() || data["any"] == true;
-    if (params.text.empty()) // the buttons would reach more people than a search shows
+    if (params.text.empty()) // "Message" and "Export" ignore the search text, so a search hides them
         data["audience_actions"] =
             site::audience_actions(tx, viewer, params.segment.audience_terms(show.show_id));
     data["has_no_arrivals"] = params.segment.status == attendee_status::no_show &&
                               std::ranges::none_of(people, &participant::has_attended);
-    for (const auto& o : list_orders_without_ticket(tx, show.show_id))
-        data["orders_without_ticket"].push_back({{"order_id", base::to_string(o.order_id)},
-            {"email", o.email}, {"paid", tr.time_ago(o.paid_at)}});
+    for (const auto& order : list_orders_without_ticket(tx, show.show_id))
+        data["orders_without_ticket"].push_back({{"order_id", base::to_string(order.order_id)},
+            {"email", order.email}, {"paid", tr.time_ago(order.paid_at)}});
     data["any_without_ticket"] = data.contains("orders_without_ticket");
     return data;
 }

@@ -17,8 +17,8 @@ using texts::msg;
 std::string format_sums(const site::page_translator& tr, const std::vector<base::money>& sums)
 {
     std::string out;
-    for (const auto& m : sums)
-        out += (out.empty() ? "" : " + ") + base::format_money(m, tr.language());
+    for (const auto& sum : sums)
+        out += (out.empty() ? "" : " + ") + base::format_money(sum, tr.language());
     return out;
 }
 
@@ -26,8 +26,8 @@ std::string format_total_revenue(const site::page_translator& tr, const funnel_f
 {
     std::map<base::currency, std::int64_t> by_currency;
     for (const auto* part : {&figures.tickets, &figures.tips, &figures.products})
-        for (const auto& m : part->sums)
-            by_currency[m.currency] += m.parts;
+        for (const auto& sum : part->sums)
+            by_currency[sum.currency] += sum.parts;
     std::vector<base::money> sums;
     for (const auto& [currency, parts] : by_currency)
         sums.push_back({parts, currency});
@@ -59,13 +59,13 @@ nlohmann::json daily_seats_chart(const site::page_translator& tr, const show_ana
 {
     if (sales.days.empty() || sales.days.front().key == sales.days.back().key)
         return nullptr;
-    // The keys are dates in the show's zone. Only their names matter here, so the reader's zone serves as a calendar.
+    // The keys are dates in the show's zone. They are only chart labels, so parsing them in any zone will do.
     const auto start_of = [&](const revenue_row& day) {
-        return site::parse_day_range(day.key, tr.seen_by).value().from;
+        return site::parse_day_range(day.key, tr.page_reader).value().from;
     };
     const auto last = start_of(sales.days.front());
     const auto span = std::chrono::round<std::chrono::days>(last - start_of(sales.days.back())).count() + 1;
-    const site::report_period period(static_cast<int>(span), last, tr.seen_by);
+    const site::report_period period(static_cast<int>(span), last, tr.page_reader);
     auto chart = site::period_chart(
         tr, period, "seats", tr.text(msg("Registrations over time")), site::count_scale(tr));
     std::vector<std::int64_t> seats(chart.points.size());
@@ -138,8 +138,8 @@ nlohmann::json event_funnel_data(const site::page_translator& tr, const site::vi
 nlohmann::json event_funnel_json(const event_funnel& funnel)
 {
     const auto& figures = funnel.current;
-    const auto part = [](const revenue_part& p) -> nlohmann::json {
-        return {{"orders", p.orders}, {"revenue", site::json_of(p.sums)}};
+    const auto part = [](const revenue_part& revenue) -> nlohmann::json {
+        return {{"orders", revenue.orders}, {"revenue", site::json_of(revenue.sums)}};
     };
     const auto purchases = [&](nlohmann::json value) { return funnel.has_purchases ? value : nullptr; };
     return {{"clicked", figures.people.clicked}, {"registered", figures.people.registered},

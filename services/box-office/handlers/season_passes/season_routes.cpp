@@ -34,7 +34,7 @@ base::currency parse_season_currency(const std::string& code)
     return base::parse_currency(code).value();
 }
 
-// Of a season pass or an offer.
+// `season` is a season_pass or a season_offer.
 base::money price_of_season(const auto& season)
 {
     return {season.amount, parse_season_currency(season.currency)};
@@ -57,7 +57,7 @@ nlohmann::json season_form_data(
     auto out = site::json_of(values);
     out.update({{"is_enabled", values.is_enabled == "on"}, {"is_year", values.term == "year"},
         {"is_of_seller", values.covers == "seller"},
-        {"fault", is_submitted ? error.sentence : std::string()}});
+        {"form_error", is_submitted ? error.sentence : std::string()}});
     for (const auto* c : {"RUB", "UAH", "USD", "EUR", "USDT", "TON"})
         out["currencies"].push_back({{"value", c}, {"label", c}, {"is_chosen", values.currency == c}});
     return out;
@@ -85,7 +85,7 @@ async::task<http::response> render_seasons(
             season.currency, base::to_decimal_string(price_of_season(season)), season.is_enabled ? "on" : ""};
         is_new_submission = is_new_submission && stored.season_id != submitted.season_id;
         data["season_passes"].push_back(season_form_data(stored, submitted, error));
-        data["season_passes"].back().update({{"saved_title", season.title}, {"is_sold", season.is_enabled},
+        data["season_passes"].back().update({{"saved_title", season.title}, {"is_on_sale", season.is_enabled},
             {"holders", std::to_string(season.holder_count)},
             {"price", base::format_money(price_of_season(season), viewer.language)},
             {"course_title", site::find_course_title(courses, season.course_id)},
@@ -96,9 +96,9 @@ async::task<http::response> render_seasons(
         "", "", "month", "course", usual_currency, "", "on"};
     std::erase_if(courses, [&](const site::course_title& c) { return !rights.can_edit(c.course_id); });
     if (!courses.empty())
-        data["fresh"] = season_form_data(new_season, submitted, error);
+        data["new_season"] = season_form_data(new_season, submitted, error);
     for (const auto& c : courses)
-        data["fresh"]["courses"].push_back({{"value", std::to_string(c.course_id)}, {"label", c.title},
+        data["new_season"]["courses"].push_back({{"value", std::to_string(c.course_id)}, {"label", c.title},
             {"is_chosen", std::to_string(c.course_id) == submitted.course_id}});
     auto part = ctx.pages.render_content("admin_seasons", data, reader_of(viewer));
     part.is_wide = true;
@@ -117,9 +117,9 @@ async::task<http::response> seasons_page(const context& ctx, http::request& requ
 async::task<http::response> handle_save_season(
     const context& ctx, http::request& request, const visitor& viewer)
 {
-    auto f = site::submitted_form(request);
-    const auto form_values = site::read_fields<season_form_values>(f, {"is_enabled"});
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto form_values = site::read_fields<season_form_values>(form, {"is_enabled"});
+    form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const auto error =
         co_await site::catch_form_error(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
@@ -195,7 +195,7 @@ void add_season_offers_data(
     for (const auto& offer : offers)
         data["season_passes"].push_back(
             {{"season_id", base::to_string(offer.season_id)}, {"season_title", offer.title},
-                {"can_renew", offer.can_renew}, {"season_about", offer.description},
+                {"can_renew", offer.can_renew}, {"season_description", offer.description},
                 {"is_year", offer.term == season_term::year}, {"is_on_sale", offer.is_on_sale},
                 {"season_price", base::format_money(price_of_season(offer), tr.language())},
                 {"held_until", offer.held_until ? tr.format_last_day(*offer.held_until) : std::string()}});

@@ -39,7 +39,7 @@ struct public_show_view
 // Order parameters from the URL. Unusable ones are ignored, because other sites append parameters to links.
 struct order_params
 {
-    std::string kind, quantity, from, code;
+    std::string ticket_type_id, quantity, from, code; // `from` is a tracking tag, and `code` a promo code
 };
 
 base::money price_of_offer(const ticket_offer& offer)
@@ -108,13 +108,15 @@ nlohmann::json offer_data(
                               (params.code.empty() ? "" : "&code=" + base::percent_encode(params.code));
     nlohmann::json out{{"ticket_type_id", id}, {"ticket_type_title", offer.title},
         {"price", format_price(tr, offer)}, {"currency", offer.currency},
-        {"decimal", base::to_decimal_string(price_of_offer(offer))}, {"is_sold_out", is_sold_out(offer)},
+        {"decimal_price", base::to_decimal_string(price_of_offer(offer))},
+        {"is_sold_out", is_sold_out(offer)},
         {"choice_path", show.path() + "?ticket_type=" + id + query_suffix}};
-    out["gives"] = show.is_live ? describe_admission(tr, !show.is_online && takes_seat(offer.admits_to),
-                                      offer.recording_days)
-                                : "";
+    out["admission_text"] =
+        show.is_live
+            ? describe_admission(tr, !show.is_online && takes_seat(offer.admits_to), offer.recording_days)
+            : "";
     if (offer.seats_left > 0)
-        out["left"] = tr.plural(msg("{n} seat left"), msg("{n} seats left"), *offer.seats_left);
+        out["seats_left"] = tr.plural(msg("{n} seat left"), msg("{n} seats left"), *offer.seats_left);
     if (offer.open_order_id)
         out["order_path"] = "/purchases/" + base::to_string(*offer.open_order_id);
     else if (offer.waitlist_position)
@@ -130,11 +132,11 @@ nlohmann::json offer_data(
 base::uuid preselected_ticket_type(const std::vector<ticket_offer>& offers, const order_params& params)
 {
     const auto rank = [&](const ticket_offer& offer) {
-        return base::to_string(offer.ticket_type_id) == params.kind ? 0
-               : offer.open_order_id                                ? 1
-               : offer.waitlist_position                            ? 2
-               : offer.can_be_ordered && !is_sold_out(offer)        ? 3
-                                                                    : 4;
+        return base::to_string(offer.ticket_type_id) == params.ticket_type_id ? 0
+               : offer.open_order_id                                          ? 1
+               : offer.waitlist_position                                      ? 2
+               : offer.can_be_ordered && !is_sold_out(offer)                  ? 3
+                                                                              : 4;
     };
     return std::ranges::min_element(offers, {}, rank)->ticket_type_id;
 }
@@ -170,9 +172,10 @@ nlohmann::json event_page_data(const context& ctx, const site::page_translator& 
                               : has_link && (show.is_for_course() || starts_soon);
     if (view.visitor_admission.recording_days)
         data["watch"] = {{"live_path", show.live_path()},
-            {"gives", describe_admission(tr, false, view.visitor_admission.recording_days)}};
+            {"admission_text",
+                describe_admission(tr, /*has_entrance=*/false, view.visitor_admission.recording_days)}};
     data["join_url"] = has_link ? show.join_url : std::string();
-    data["joins"] = can_join;
+    data["can_join"] = can_join;
     data["channels"] = view.channels;
     data["is_admitted"] = view.visitor_admission.is_admitted;
     add_season_offers_data(data, tr, view.seasons);
@@ -182,12 +185,13 @@ nlohmann::json event_page_data(const context& ctx, const site::page_translator& 
     data["has_place"] = can_join || is_in_by_season || view.visitor_admission.tickets > 0;
     if (view.visitor_admission.tickets > 0)
         std::erase_if(view.offers, [](const ticket_offer& offer) { return offer.amount == 0; });
-    data["sells"] = (is_open || show.is_draft()) && !view.offers.empty();
-    data["is_choosing"] = !params.kind.empty();
+    data["has_offers"] = (is_open || show.is_draft()) && !view.offers.empty();
+    data["is_choosing"] = !params.ticket_type_id.empty();
     data["has_choice"] = view.offers.size() > 1;
-    for (const auto& k : view.offers) {
-        data["offers"].push_back(offer_data(tr, show, k, params));
-        data["offers"].back()["is_chosen"] = k.ticket_type_id == preselected_ticket_type(view.offers, params);
+    for (const auto& offer : view.offers) {
+        data["offers"].push_back(offer_data(tr, show, offer, params));
+        data["offers"].back()["is_chosen"] =
+            offer.ticket_type_id == preselected_ticket_type(view.offers, params);
     }
     return data;
 }
@@ -218,8 +222,8 @@ async::task<http::response> events_page(const context& ctx, http::request& reque
     co_return to_response(ctx.pages.render_content("events", data, reader_of(viewer)));
 }
 
-// Staff and those who have registered come back often, and are left out. A crash or an error of the database loses one
-// click, and nothing else.
+// Staff and ticket holders reopen the page often, so their visits are not counted. A database error loses the click,
+// but the page is still served.
 async::task<void> count_event_click(
     const context& ctx, http::request& request, const visitor& viewer, const public_show_view& view)
 {

@@ -50,7 +50,7 @@ show_form_values default_form_values(
     out.minutes = "120";
     out.where = "hall";
     out.audience = "tickets";
-    out.ticket_types.push_back({{}, tr.text(msg("Ticket")), {}, {}, {}, {}, {}});
+    out.ticket_types.emplace_back().title = tr.text(msg("Ticket"));
     out.recording_days = std::to_string(show().recording_days);
     return out;
 }
@@ -72,8 +72,8 @@ show_form_values duplicate_form_values(db::transaction& tx, const show& original
     out.copy_of = base::to_string(original.show_id);
     out.starts_at = next_weekly_start(out.starts_at, site::to_time_input(base::now(), out.time_zone).local);
     out.repeat.clear();
-    for (auto& k : out.ticket_types)
-        k.ticket_type_id.clear();
+    for (auto& type : out.ticket_types)
+        type.ticket_type_id.clear();
     return out;
 }
 
@@ -90,8 +90,8 @@ nlohmann::json form_data(const site::page_translator& tr, const show_form& form)
             std::clamp<std::size_t>(form_values.ticket_types.size() + 3, 4, max_ticket_types));
     std::size_t filled_rows = 1; // the blank rows behind these are collapsed
     for (std::size_t row = 0; row < form_values.ticket_types.size(); ++row)
-        if (const auto& k = form_values.ticket_types[row];
-            !(k.ticket_type_id + k.title + k.amount + k.capacity).empty())
+        if (const auto& type = form_values.ticket_types[row];
+            !(type.ticket_type_id + type.title + type.amount + type.capacity).empty())
             filled_rows = row + 1;
     if (form_values.currency.empty())
         form_values.currency = form.usual_currency;
@@ -102,7 +102,7 @@ nlohmann::json form_data(const site::page_translator& tr, const show_form& form)
         {"has_spare_rows", filled_rows < form_values.ticket_types.size()},
         {"heading", form.stored ? form.stored->title : tr.text(msg("New event"))},
         {"poster", form.poster_path}};
-    data["has_kinds"] = !form.stored || form.stored->is_draft() || !form.stored->is_for_course();
+    data["has_ticket_types"] = !form.stored || form.stored->is_draft() || !form.stored->is_for_course();
     for (std::size_t row = 0; row < form_values.ticket_types.size(); ++row) {
         auto row_json = site::json_of(form_values.ticket_types[row]);
         row_json["admits"] = {{form_values.ticket_types[row].admits_to, true}};
@@ -122,7 +122,7 @@ nlohmann::json form_data(const site::page_translator& tr, const show_form& form)
         form.recipient_count > 0)
         data["recording_viewers"] = tr.number(form.recipient_count);
     if (form.recipient_count > 0)
-        data["to_tell"] = tr.plural(
+        data["notification_warning"] = tr.plural(
             msg("If you change the time, venue or link, {n} attendee will be notified. Other changes send "
                 "no notification."),
             msg("If you change the time, venue or link, {n} attendees will be notified. Other changes send "
@@ -131,7 +131,7 @@ nlohmann::json form_data(const site::page_translator& tr, const show_form& form)
     return data;
 }
 
-// A nil `show_id` is a new show. A form that was sent may be of a show that does not exist yet.
+// A nil `show_id` means a new show. A rejected form (`submitted`) may have the id of a show that is not stored yet.
 async::task<http::response> render_show_form(const context& ctx, const visitor& viewer,
     const http::request& request, base::uuid show_id, std::optional<show_form_values> submitted,
     std::string error)
@@ -178,21 +178,22 @@ async::task<http::response> render_show_form(const context& ctx, const visitor& 
         data["header"] = event_header_data(ctx, viewer, *form.stored, "edit");
     auto part = ctx.pages.render_content("event_form", data, reader_of(viewer));
     part.is_wide = true;
-    if (submitted) // marks the field; web-gateway does this only for forms without files
+    if (submitted) // highlights the invalid field; web-gateway does this only for forms without files
         part.body = site::refill_form(part.body, fields, viewer.refused_field);
     co_return to_response(part, error.empty() ? 200 : 422);
 }
 
 async::task<http::response> new_show_page(const context& ctx, http::request& request, const visitor& viewer)
 {
-    const base::uuid none;
-    co_return co_await render_show_form(ctx, viewer, request, none, std::nullopt, "");
+    const base::uuid new_show;
+    co_return co_await render_show_form(
+        ctx, viewer, request, new_show, /*submitted=*/std::nullopt, /*error=*/"");
 }
 
 async::task<http::response> edit_show_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     co_return co_await render_show_form(
-        ctx, viewer, request, site::path_uuid(request, "id"), std::nullopt, "");
+        ctx, viewer, request, site::path_uuid(request, "id"), /*submitted=*/std::nullopt, /*error=*/"");
 }
 
 // save_show() indexes the ticket types of its input, but the form has empty and removed rows between them.
@@ -225,7 +226,7 @@ async::task<http::response> handle_save_show(
         std::vector<std::size_t> rows;
         auto desired = parse_show_form(form_values, rows);
         desired.details.show_id = show_id;
-        // Nothing is decoded for somebody else's course.
+        // Checked here as well, so that an unauthorized request cannot make us decode an image.
         site::require_can_edit(viewer, desired.details.course_id);
         if (const auto file = form.content("poster"); !file.empty())
             desired.poster = co_await site::reencode_image(viewer.user_id, poster_field, std::string(file));
@@ -239,13 +240,13 @@ async::task<http::response> handle_save_show(
                     desired.poster = find_poster(tx, original.show_id, *original.poster_id);
             desired.details.state = is_draft ? show_state::draft : show_state::announced;
             try {
-                const auto s = save_show(tx, viewer, by, desired);
-                streams_soon = s.has_studio() && s.is_online && !form_values.opens_studio.empty() &&
-                               s.starts_at < base::now() + std::chrono::hours(1);
+                const auto saved = save_show(tx, viewer, by, desired);
+                streams_soon = saved.has_studio() && saved.is_online && !form_values.opens_studio.empty() &&
+                               saved.starts_at < base::now() + std::chrono::hours(1);
             }
             catch (const site::request_error& rejection) {
-                if (rejection.kind() == site::error_kind::outdated &&
-                    stored) // the author is warned now, and may overwrite
+                // The form comes back with a warning and the current version, so that saving again overwrites.
+                if (rejection.kind() == site::error_kind::outdated && stored)
                     form_values.version = std::to_string(stored->version);
                 throw map_error_to_form_row(rejection, rows);
             }

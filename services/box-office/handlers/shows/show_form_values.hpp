@@ -16,7 +16,7 @@
 
 namespace coursegate::box_office {
 
-// Its inputs are named "kinds[<row>].<member>".
+// Its inputs are named "ticket_types[<row>].<member>".
 struct ticket_type_form_values
 {
     std::string ticket_type_id, title, amount, capacity, remove, admits_to, recording_days;
@@ -50,8 +50,8 @@ BOOST_DESCRIBE_STRUCT(show_form_values, (),
 show_form_values to_form_values(const site::multipart& form);
 show_form_values to_form_values(const show& show, const std::vector<ticket_type>& ticket_types);
 
-// A draft without id and poster. `rows` gets the form's row for each ticket type of the input. Throws request_error
-// naming the input.
+// Returns the input without the show's id, state and poster. `rows` receives the form row of each returned ticket type.
+// Throws request_error naming the invalid field.
 show_input parse_show_form(const show_form_values& form_values, std::vector<std::size_t>& rows);
 
 inline constexpr site::image_field poster_field{"poster", {1280, 1280, 160 * 1024}};

@@ -23,8 +23,8 @@ namespace {
 constexpr int max_capacity = 1'000'000;
 
 // `ticket_types` are structs with `currency` and `amount`. The API writes an amount as a decimal.
-template <class Kind>
-nlohmann::json show_json(const show& show, const std::vector<Kind>& ticket_types)
+template <class TicketType>
+nlohmann::json show_json(const show& show, const std::vector<TicketType>& ticket_types)
 {
     auto out = site::json_of(show);
     out.erase("poster_id");

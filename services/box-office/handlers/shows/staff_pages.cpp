@@ -24,8 +24,8 @@ constexpr int shows_per_page = 30;
 std::string format_amounts(const std::vector<base::money>& sums, const std::string& language)
 {
     std::string out;
-    for (const auto& m : sums)
-        out += (out.empty() ? "" : " + ") + base::format_money(m, language);
+    for (const auto& sum : sums)
+        out += (out.empty() ? "" : " + ") + base::format_money(sum, language);
     return out;
 }
 
@@ -71,7 +71,7 @@ async::task<http::response> handle_publish_show(
     const auto error = co_await site::catch_form_error_text(
         ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) { publish_show(tx, viewer, by, id); }));
     if (!error.empty())
-        co_return co_await render_show_list(ctx, viewer, 0, error);
+        co_return co_await render_show_list(ctx, viewer, /*skipped=*/0, error);
     co_return http::response::redirect("/admin/events/" + base::to_string(id));
 }
 
@@ -84,7 +84,7 @@ async::task<http::response> handle_delete_draft(
     const auto error = co_await site::catch_form_error_text(
         ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) { delete_draft(tx, viewer, by, id); }));
     if (!error.empty())
-        co_return co_await render_show_list(ctx, viewer, 0, error);
+        co_return co_await render_show_list(ctx, viewer, /*skipped=*/0, error);
     co_return http::response::redirect("/admin/events");
 }
 
@@ -108,15 +108,16 @@ nlohmann::json cancellation_data(
     nlohmann::json data{{"show_id", base::to_string(summary.details.show_id)},
         {"title", summary.details.title}, {"is_cancelled", summary.details.is_cancelled()},
         {"may_refund", may_refund(viewer, summary.details)},
-        {"to_tell", summary.recipient_count == 0
-                        ? std::string()
-                        : tr.plural(msg("{n} attendee will be notified immediately."),
-                              msg("{n} attendees will be notified immediately."), summary.recipient_count)},
+        {"notification_warning",
+            summary.recipient_count == 0
+                ? std::string()
+                : tr.plural(msg("{n} attendee will be notified immediately."),
+                      msg("{n} attendees will be notified immediately."), summary.recipient_count)},
         {"sum", summary.to_return.is_ordered ? std::string() : format_amounts(sums, tr.language())},
         {"tickets", tr.plural(msg("{n} ticket"), msg("{n} tickets"), summary.to_return.tickets)},
         {"has_progress", summary.to_return.is_ordered && orders > 0},
         {"returned", std::to_string(progress.returned)}, {"orders", std::to_string(orders)},
-        {"is_moving", progress.in_progress + progress.not_started > 0},
+        {"is_in_progress", progress.in_progress + progress.not_started > 0},
         {"is_done", progress.returned == orders}, {"has_stuck", !progress.stuck_orders.empty()}};
     for (const auto& order_id : progress.stuck_orders)
         data["stuck"].push_back(
@@ -153,15 +154,15 @@ async::task<http::response> handle_cancel_show(
     const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request);
-    const bool refunds = f.text_or("refund", "") == "yes";
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const bool refunds = form.text_or("refund", "") == "yes";
+    form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const auto error =
         co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
-            const auto s = cancel_show(tx, viewer, by, id);
+            const auto cancelled = cancel_show(tx, viewer, by, id);
             if (refunds)
-                refund_show(tx, viewer, by, s);
+                refund_show(tx, viewer, by, cancelled);
         }));
     if (!error.empty())
         co_return co_await render_cancellation(ctx, request, viewer, error);

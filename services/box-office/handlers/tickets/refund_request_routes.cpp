@@ -19,19 +19,19 @@ namespace {
 // The routes require the `refunds` permission. As in billing, it counts only together with `sales`.
 show load_show_for_refunds(db::transaction& tx, const http::request& request, const visitor& viewer)
 {
-    auto s = load_viewable_show(tx, viewer, site::path_uuid(request, "id"));
-    site::require_can_view(site::rights_of(viewer, site::right::sales), s.course_id, "id");
-    return s;
+    auto found = load_viewable_show(tx, viewer, site::path_uuid(request, "id"));
+    site::require_can_view(site::rights_of(viewer, site::right::sales), found.course_id, "id");
+    return found;
 }
 
-void apply_refund_decision(
-    db::transaction& tx, const context& ctx, const http::request& request, const visitor& viewer, bool grants)
+void apply_refund_decision(db::transaction& tx, const context& ctx, const http::request& request,
+    const visitor& viewer, bool is_granted)
 {
     const auto show = load_show_for_refunds(tx, request, viewer);
     site::require_can_edit(viewer, show.course_id);
     require_own_sales(tx, viewer, show);
-    decide_refund_request(
-        tx, ctx.keys, viewer.as_actor(request), show.show_id, site::path_uuid(request, "ticket_id"), grants);
+    decide_refund_request(tx, ctx.keys, viewer.as_actor(request), show.show_id,
+        site::path_uuid(request, "ticket_id"), is_granted);
 }
 
 async::task<http::response> render_refund_requests(
@@ -48,12 +48,12 @@ async::task<http::response> render_refund_requests(
                     {"order_id", base::to_string(refund_request.requested_ticket.order_id)},
                     {"number", std::to_string(refund_request.requested_ticket.number)},
                     {"ticket_type_title", refund_request.requested_ticket.ticket_type_title},
-                    {"asked", tr.format_time(refund_request.requested_at)},
+                    {"requested_time", tr.format_time(refund_request.requested_at)},
                     {"money", base::format_money(refund_request.amount, tr.language())}});
         out["any"] = out.contains("requests");
         return out;
     });
-    auto part = ctx.pages.render_content("ticket_refund_requests", data, tr.seen_by);
+    auto part = ctx.pages.render_content("ticket_refund_requests", data, tr.page_reader);
     part.is_wide = true;
     co_return site::to_response(part, error.empty() ? 200 : 409);
 }
@@ -67,9 +67,9 @@ async::task<http::response> refund_requests_page(
 async::task<http::response> handle_refund_decision(
     const context& ctx, http::request& request, const visitor& viewer)
 {
-    auto f = site::submitted_form(request);
-    const auto answer = f.text("answer");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto answer = form.text("answer");
+    form.reject_unread_fields();
     site::validate_one_of(answer, "answer", {"grant", "decline"});
     const auto error =
         co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {

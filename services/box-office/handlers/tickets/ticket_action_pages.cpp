@@ -39,7 +39,7 @@ nlohmann::json ticket_summary_data(
 struct action_outcome
 {
     std::string error{};
-    std::string secret{}; // of the link that was just made
+    std::string secret{}; // of the transfer link that was just created
 };
 
 // `page` is the template: ticket_transfer, ticket_name or ticket_return.
@@ -76,7 +76,7 @@ async::task<http::response> render_action_page(
                                              "&text=" + base::percent_encode(headline)}};
     }
     co_return site::to_response(
-        ctx.pages.render_content(page, data, tr.seen_by), after.error.empty() ? 200 : 422);
+        ctx.pages.render_content(page, data, tr.page_reader), after.error.empty() ? 200 : 422);
 }
 
 site::route_handler action_page_handler(const context& ctx, const char* page)
@@ -113,9 +113,9 @@ async::task<http::response> handle_cancel_transfer(
 async::task<http::response> handle_set_attendee_name(
     const context& ctx, http::request& request, const visitor& viewer)
 {
-    auto f = site::submitted_form(request);
-    const auto name = f.text_if_sent("name").value_or("");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto name = form.text_if_sent("name").value_or("");
+    form.reject_unread_fields();
     const auto ticket_id = site::path_uuid(request, "id");
     auto change = [&](db::transaction& tx) {
         set_attendee_name(tx, lock_own_ticket(tx, ticket_id, viewer.user_id), name);
@@ -153,11 +153,11 @@ async::task<http::response> accept_transfer_page(
 {
     const auto& secret = request.path_parameters.at("secret_offer");
     const auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        nlohmann::json out{{"is_open", false}, {"is_known", viewer.is_authenticated()}};
-        if (const auto t = find_pending_transfer(tx, secret)) {
-            out.update(ticket_summary_data(tx, ctx, viewer, *t));
-            out.update({{"is_open", true}, {"is_own", t->holder_id == viewer.user_id},
-                {"here", transfer_link_path(secret)},
+        nlohmann::json out{{"is_open", false}, {"is_authenticated", viewer.is_authenticated()}};
+        if (const auto offered = find_pending_transfer(tx, secret)) {
+            out.update(ticket_summary_data(tx, ctx, viewer, *offered));
+            out.update({{"is_open", true}, {"is_own", offered->holder_id == viewer.user_id},
+                {"accept_path", transfer_link_path(secret)},
                 {"sign_in", "/login?next=" + base::percent_encode(transfer_link_path(secret))}});
         }
         return out;
@@ -179,8 +179,9 @@ async::task<http::response> handle_accept_transfer(
         const auto offered = find_pending_transfer(tx, secret);
         is_delegated_session = offered && is_author_issued_session(tx, viewer.session_id, offered->course_id);
         is_accepted = !is_delegated_session && accept_transfer(tx, by, secret, viewer.user_id).has_value();
-    }));                      // the page says why by itself
-    if (is_delegated_session) // another author's ticket would end the session, which may be the person's only means of signing in
+    })); // the error text is dropped, because accept_transfer_page() explains each failure itself
+    // Holding another author's ticket ends an author-issued session, which may be the person's only way to sign in.
+    if (is_delegated_session)
         co_return redirect_to_sign_in_setup(transfer_link_path(secret));
     if (is_accepted)
         co_return http::response::redirect("/tickets");

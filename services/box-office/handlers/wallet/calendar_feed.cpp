@@ -30,19 +30,20 @@ std::string renew_calendar_link(
 async::task<http::response> handle_calendar_link_form(
     const context& ctx, http::request& request, const visitor& viewer)
 {
-    auto f = site::submitted_form(request);
-    const auto action = f.text("what");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto action = form.text("what");
+    form.reject_unread_fields();
     const bool renews = site::validate_one_of(action, "what", {"renew", "off"}) == "renew";
     const bool is_delegated_session = co_await ctx.db.read_once(
         [&](db::transaction& tx) { return renews && is_author_issued_session(tx, viewer.session_id); });
-    if (is_delegated_session) // the URL would outlive the session, and reveal other authors' shows to the author who issued it
+    // The URL would outlive an author-issued session, and could reveal other authors' shows to that author.
+    if (is_delegated_session)
         co_return redirect_to_sign_in_setup("/tickets");
     const auto by = viewer.as_actor(request);
     const auto address = co_await ctx.db.transact([&](db::transaction& tx) {
         if (renews)
             return renew_calendar_link(ctx, tx, by, viewer);
-        set_calendar_link(tx, by, viewer.user_id, "");
+        set_calendar_link(tx, by, viewer.user_id, /*token=*/"");
         return std::string();
     });
     if (address.empty())
@@ -61,7 +62,7 @@ async::task<http::response> update_calendar_link_route(
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         if (request.method == "POST")
             return site::json_response(200, {{"address", renew_calendar_link(ctx, tx, by, viewer)}});
-        set_calendar_link(tx, by, viewer.user_id, "");
+        set_calendar_link(tx, by, viewer.user_id, /*token=*/"");
         return site::stored_response{204, {}};
     });
 }

@@ -19,8 +19,8 @@
 namespace coursegate::box_office {
 namespace {
 
-// A buyer can be here before billing's event. The missing tickets are issued at once; if that fails, the sweep makes
-// them.
+// A buyer may open the page before billing's event arrives, so missing tickets are issued here. If that fails, the
+// periodic sweep issues them.
 async::task<wallet> reconcile_and_load_wallet(
     const context& ctx, http::request& request, const visitor& viewer)
 {
@@ -53,7 +53,8 @@ nlohmann::json ticket_card_data(
     if (own.status == own_ticket_status::transferred)
         return out;
     out.update({{"attendee_name", ticket.holder_name}, {"is_used", ticket.is_used()},
-        {"gives", show.is_live ? describe_admission(tr, ticket.has_entrance, ticket.recording_days) : ""},
+        {"admission_text",
+            show.is_live ? describe_admission(tr, ticket.has_entrance, ticket.recording_days) : ""},
         {"has_pending_transfer", ticket.has_pending_transfer}, {"can_transfer", ticket.can_transfer},
         {"can_return", ticket.can_return}});
     if (ticket.state == ticket_state::valid)
@@ -101,10 +102,11 @@ async::task<http::response> own_tickets_page(
         const bool watches = std::ranges::any_of(tickets,
             [&](const auto& t) { return t.details.may_watch && t.details.holder_id == viewer.user_id; });
         if (watches)
-            show_data["watch"] = {{"live_path", show.live_path()}, {"is_second", has_next || !is_valid}};
+            show_data["watch"] = {
+                {"live_path", show.live_path()}, {"is_secondary_button", has_next || !is_valid}};
         if (is_valid)
-            show_data["admits"] = {{"join_url", show.is_online ? show.join_url : ""}, {"is_second", has_next},
-                {"channels", channels}, {"first_code", valid->code},
+            show_data["admits"] = {{"join_url", show.is_online ? show.join_url : ""},
+                {"is_secondary_button", has_next}, {"channels", channels}, {"first_code", valid->code},
                 {"google", site::google_calendar_url(calendar_event_of(ctx, show, tr))}};
         has_next = has_next || is_valid;
         const bool shows_cancellation =
@@ -121,12 +123,13 @@ async::task<http::response> own_tickets_page(
     }
     if (item) {
         data["item"] = *item;
-        co_return has_next ? site::to_response(ctx.pages.render_content("order_tickets", data, tr.seen_by))
-                           : http::response::text(204, "");
+        co_return has_next
+            ? site::to_response(ctx.pages.render_content("order_tickets", data, tr.page_reader))
+            : http::response::text(204, "");
     }
     data["has_earlier"] = !data["earlier"].empty();
     data["has_none_ahead"] = !data.contains("ahead") && !data.contains("recorded") && found.awaited.empty();
-    auto part = ctx.pages.render_content("tickets", data, tr.seen_by);
+    auto part = ctx.pages.render_content("tickets", data, tr.page_reader);
     part.scripts = {ctx.pages.asset_path("offline.js")};
     co_return site::to_response(part);
 }

@@ -36,8 +36,8 @@ public_ticket_view rejected_code_view(
     const context& ctx, const visitor& viewer, int status, std::string_view heading, std::string_view reason)
 {
     const site::page_translator tr(ctx.pages, viewer);
-    auto part =
-        ctx.pages.message_page(tr.text(heading), tr.text(reason), site::home_path(tr.seen_by), tr.seen_by);
+    auto part = ctx.pages.message_page(
+        tr.text(heading), tr.text(reason), site::home_path(tr.page_reader), tr.page_reader);
     part.is_unlisted = true;
     public_ticket_view out;
     out.error_response = site::to_response(part, status);
@@ -82,9 +82,9 @@ async::task<http::response> public_ticket_page(
     auto data = ticket_show_data(ctx, view.for_show, viewer);
     data.update({{"ticket_number", view.details.number},
         {"ticket_type_title", view.details.ticket_type_title}, {"is_used", view.details.is_used()},
-        {"gives", view.for_show.is_live
-                      ? describe_admission(tr, view.details.has_entrance, view.details.recording_days)
-                      : ""},
+        {"admission_text", view.for_show.is_live ? describe_admission(tr, view.details.has_entrance,
+                                                       view.details.recording_days)
+                                                 : ""},
         {"watch_path", view.details.may_watch ? view.for_show.live_path() : ""},
         {"is_over", is_over && !view.for_show.is_cancelled()},
         {"is_own", view.details.holder_id == viewer.user_id},
@@ -95,7 +95,7 @@ async::task<http::response> public_ticket_page(
         if (view.details.has_entrance)
             data["qr"] = ticket_qr_data(ctx, view.code);
     }
-    auto part = ctx.pages.render_content("ticket", data, tr.seen_by);
+    auto part = ctx.pages.render_content("ticket", data, tr.page_reader);
     part.is_unlisted = true;
     part.scripts = {ctx.pages.asset_path("offline.js")};
     co_return site::to_response(part);
@@ -131,7 +131,8 @@ std::string render_ticket_pdf(const context& ctx, const public_ticket_view& view
     page.draw_text({left, y, width, 40}, view.details.ticket_type_title, {"DejaVu Sans 14px", ink});
     const auto qr = images::make_qr_code(ticket_code_url(ctx.site_url, view.code));
     page.draw_bit_matrix({340, 40, side, side}, qr.is_black, qr.side);
-    page.draw_text({340, 44 + side, side, 20}, number, {"DejaVu Sans Bold 14px", ink, 1, true});
+    page.draw_text({340, 44 + side, side, 20}, number,
+        {.font = "DejaVu Sans Bold 14px", .ink = ink, .is_centred = true});
     if (!view.organizer.empty())
         page.draw_text({left, 386, pdf::a4_short - 2 * left, 40},
             tr.text(msg("Organizer: {organizer}"), {{"organizer", view.organizer}}),

@@ -60,7 +60,7 @@ async::task<std::chrono::microseconds> deliver_next_tickets(const context& ctx)
     for (const auto& [name, render] : draft.files) {
         const auto file = co_await ctx.pdf_threads->run(render);
         bytes += file.size();
-        if (bytes <= events::max_attachment_bytes) // the page behind each QR code offers its PDF, too
+        if (bytes <= events::max_attachment_bytes) // a PDF that is left out is still on the ticket's page
             draft.notification->attachments[name] = events::encrypt_attachment(ctx.keys, file);
     }
     co_await ctx.db.transact([&](db::transaction& tx) {

@@ -32,7 +32,7 @@ nlohmann::json ticket_qr_data(const context& ctx, const std::string& code);
 std::function<std::string()> ticket_pdf_renderer(
     const context& ctx, db::transaction& tx, const ticket& ticket, const std::string& language);
 
-// The step of the loop that empties storage/tickets/deliveries.hpp.
+// Sends the next queued delivery (storage/tickets/deliveries.hpp). Returns the delay until the next call.
 async::task<std::chrono::microseconds> deliver_next_tickets(const context& ctx);
 
 // Calendars are stored on third-party servers, so the event has neither a code nor the link of an online show.

@@ -51,7 +51,8 @@ function showVerdict({ verdict, name, kind, first }, text, scan) {
   beep(isGreen(verdict));
 }
 
-// A later response changes nothing: the person has gone in, and the report lists the entry.
+// The server can overrule an admission only within OVERRIDE_WINDOW. After that the person has gone in, and the entry
+// appears in the check-in report.
 function applyServerVerdict(scan, response) {
   if (scan !== shown.scan || !scan.is_admitted) return;
   if (response.verdict === 'in') byId('holder').textContent = response.name;
@@ -160,7 +161,7 @@ async function syncPeriodically() {
 
 async function start() {
   const [{ validateTicket, createSignatureVerifier }, { ScanStore }, { startCamera }, searchModule] =
-    await Promise.all([files.judge, files.ledger, files.camera, files.search].map(file => import(file)));
+    await Promise.all([files.validation, files.store, files.camera, files.search].map(file => import(file)));
   search = searchModule;
   const isSigned = await createSignatureVerifier(files.ed25519);
   scanStore = new ScanStore(files.link, showState, applyServerVerdict);

@@ -55,16 +55,16 @@ export class ScanStore {
 
   // `entries` has each ticket's first entry of today at any entrance.
   index() {
-    const { tickets = [], entries = [], entrances, entrance: entrance, opens_at: opensAt = 0 } = this.list ?? {};
+    const { tickets = [], entries = [], entrances, entrance, opens_at: opensAt = 0 } = this.list ?? {};
     this.scans = this.scans.filter(scan => scan.at >= (opensAt - MAX_CLOCK_SKEW) * 1000); // the show may have been postponed
-    // A list that was requested after a scan had been sent knows better: staff may have undone the check-in.
-    const isNews = scan => scan.code || !(scan.sentAt < this.list?.requestedAt);
-    const undone = new Set(this.scans.filter(scan => scan.isUndone && isNews(scan)).map(scan => scan.number));
+    // A list requested after a scan was sent overrides that scan, because staff may have undone the check-in.
+    const isNewerThanList = scan => scan.code || !(scan.sentAt < this.list?.requestedAt);
+    const undone = new Set(this.scans.filter(scan => scan.isUndone && isNewerThanList(scan)).map(scan => scan.number));
     this.tickets = new Map(tickets.map(([number, issue, name]) => [number, { issue, name }]));
     this.entries = new Map(entries.filter(([number, seconds]) => this.isToday(seconds * 1000) && !undone.has(number))
       .map(([number, seconds, ordinal]) => [number, { at: seconds * 1000, entrance: entrances[ordinal] }]));
-    for (const { number, at, is_admitted: isAdmitted, first } of this.scans.filter(scan => this.isToday(scan.at) && isNews(scan)))
-      if ((isAdmitted || first) && !this.entries.has(number)) this.entries.set(number, first ?? { at, entrance: entrance });
+    for (const { number, at, is_admitted: isAdmitted, first } of this.scans.filter(scan => this.isToday(scan.at) && isNewerThanList(scan)))
+      if ((isAdmitted || first) && !this.entries.has(number)) this.entries.set(number, first ?? { at, entrance });
   }
 
   // Midnight may have passed since index().
@@ -87,7 +87,7 @@ export class ScanStore {
     return [this.entries.size, new Set([...valid, ...this.entries.keys()]).size];
   }
 
-  // A manual check-in has no code. Its number then marks it as unsent.
+  // A scan keeps its `code` until it is sent (see unsent()). A manual check-in has none, so its number stands in.
   async add({ code, number }, isAdmitted) {
     const scan = { scan_id: newId(), code: code ?? number, isManual: !code, number, is_admitted: isAdmitted, at: this.now() };
     this.scans.push(scan);

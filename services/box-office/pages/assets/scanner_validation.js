@@ -29,7 +29,7 @@ export async function createSignatureVerifier(fallback) {
     verify(bytes.slice(PAYLOAD_SIZE), bytes.slice(0, PAYLOAD_SIZE), Uint8Array.from(atob(key), c => c.charCodeAt(0))).catch(() => false);
 }
 
-// Returns { verdict, name, ticket type, first, read }. `read` is there for a genuine code for this show's venue.
+// Returns { verdict, name, kind, first, read }. `read`, the parsed code, is set if it is genuine and for this venue.
 export async function validateTicket(text, scanStore, isSigned) {
   const read = parseTicketCode(text);
   if (!read) return { verdict: 'garbage' };

@@ -1,6 +1,6 @@
 -- Orders never move, so the new author of a course does not see its earlier events, with their sales and buyers.
 
--- In plpgsql, so that only transferred courses pay for it.
+-- Written in plpgsql, so that the costly look-up of sales runs only for a transferred course.
 create or replace function is_of_former_author(of_show uuid) returns boolean
 language plpgsql stable security definer set search_path = '' as $$
 declare

@@ -1,6 +1,6 @@
 -- Views and functions over the tables of migrations/tickets/0001_shows.sql.
 
--- A shorter delay is still the same occasion.
+-- A delay of 12 hours or more counts as a postponement: check-ins and watching before `postponed_at` no longer count.
 create or replace function record_show_postponed() returns trigger language plpgsql as $$
 begin
     new.postponed_at := least(now(), new.starts_at);
@@ -9,8 +9,8 @@ end $$;
 create or replace trigger record_postponed before update of starts_at on shows for each row
     when (new.starts_at >= old.starts_at + interval '12 hours') execute function record_show_postponed();
 
--- `places_of_kinds`: the sum, if each ticket type on sale has a limit. `needs_pass`: a season pass or a course alone
--- does not let anybody in, because the show has an entrance or limited seats.
+-- `places_of_kinds`: the total capacity, if each ticket type on sale has a limit. `needs_pass`: a season pass or a
+-- course alone does not let anybody in, because the show has an entrance or limited seats.
 -- A ticket type for the stream only takes no seat in the venue, and Stars may buy it.
 create or replace view show_sizes as
     select s.show_id, k.places_of_kinds, k.costs_money,
@@ -46,7 +46,8 @@ create or replace view v_goods as
     select ticket_type_id as item_id, course_id, title, '/tickets' as path from sold_ticket_types
     union all select ticket_type_id, course_id, title, '/events' from ticket_types where season is not null;
 
--- Billing does not know drafts. A show's ID becomes that of a stock as soon as its seats are limited.
+-- The IDs that no other item may take. This includes drafts, which billing does not see yet, and shows, because a
+-- show's ID becomes a stock ID once its seats are limited.
 create or replace view v_item_ids as
     select show_id as item_id, null::text as owner from shows union all select ticket_type_id, null from ticket_types;
 
@@ -77,7 +78,7 @@ create or replace view v_stocks as
     where pass.is_pass and k.is_enabled and k.admits_to <> 'stream' and s.state <> 'draft' and s.capacity is null
         and z.places_of_kinds is not null;
 
--- Latecomers may buy until the show ends. Free seats invite bots, so an account gets one.
+-- Latecomers may buy until the show ends. Free seats attract bots, so they are limited to one per account.
 create or replace view v_listings as
     select ticket_type_id as item_id, course_id, title, description, currency, amount, 'forever' as term, is_on_sale,
         ends_at as sells_until, case when not is_cancelled then starts_at end as event_starts_at, not is_online as is_in_person,

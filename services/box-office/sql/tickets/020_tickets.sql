@@ -7,7 +7,8 @@ language sql stable security definer set search_path = tickets, pg_temp as $$
         and (t.ended_at is null or t.ended_at + days * interval '24 hours' > now()))
 $$;
 
--- Watching uses up as many tickets as played at once: those held longest, and for a recording those that include it.
+-- When the ticket was first used to watch, or null. Watching on N devices at once uses N of the holder's tickets: those
+-- held longest, and for a recording those that include it.
 create or replace function watched_at(t tickets) returns timestamptz
 language sql stable security definer set search_path = tickets, pg_temp as $$
     with watched as materialized (
@@ -90,7 +91,7 @@ begin
             returning ticket_id, 'made';
         return query update tickets.tickets set state = 'valid', returned_at = null, returned_by = null
             where order_id = the_order and ticket_type_id = b.ticket_type_id and returned_by = 'order' returning ticket_id, 'restored';
-        -- The seller has refunded units. The tickets that are needed most come first here, and stay.
+        -- Return as many tickets as the seller has refunded. Used and transferred ones sort first, and so are kept.
         return query update tickets.tickets set state = 'returned', returned_at = now(), returned_by = 'billing'
             where ticket_id in (select ticket_id from tickets.ticket_facts
                 where order_id = the_order and ticket_type_id = b.ticket_type_id and state = 'valid'

@@ -36,7 +36,7 @@ create or replace view entries as
 
 -- Stores a scan of a verified code once, and returns any reason to reject it. No row: the entrance's show has no such
 -- ticket, or the scan was made after the entrance had closed. `said` is whether the device admitted the person; null
--- leaves that to the objection. A device that has turned red on our objection sends the scan again with `said` false.
+-- lets the server decide. A device that withdraws an admission after our rejection resends the scan with `said` false.
 -- A null `code_issue` is a manual check-in. The caller has locked the ticket.
 create or replace function record_scan(at_entrance uuid, id uuid, ticket_number bigint, code_issue bigint, said boolean, made_at timestamptz)
 returns table (rejection_reason text, first_at timestamptz, first_entrance text, is_new_entry boolean)
@@ -66,7 +66,7 @@ begin
         rejection_reason := case when t.state <> 'valid' then 'returned' when code_issue <> t.issue then 'replaced'
             when first_at is not null then 'duplicate' end;
         lets_in := coalesce(said, rejection_reason is null);
-        -- The bound: an entrance stores ten entries and ten rejections of a ticket a day.
+        -- To bound storage, an entrance stores at most ten entries and ten rejections of a ticket a day.
         insert into scans (scan_id, entrance_id, ticket_id, is_admitted, rejection_reason, scanned_at, is_manual)
         select id, at_entrance, t.ticket_id, lets_in, rejection_reason, made_at, code_issue is null
         where (select count(*) from scans c where c.ticket_id = t.ticket_id and c.entrance_id = at_entrance
@@ -91,7 +91,7 @@ create or replace view attendances as
             case when s.is_live then watched_at(t) end) as arrived_at
     from tickets t join ticket_types k using (ticket_type_id) join shows s on s.show_id = t.show_id where t.state = 'valid';
 
--- Whether the holder of a gift is a contact of the course. In plpgsql, so that only gifts pay for it.
+-- Whether the holder of a gift is a contact of the course. In plpgsql, so that it runs only for gifts.
 create or replace function is_known_guest(t tickets) returns boolean
 language plpgsql stable security definer set search_path = tickets, pg_temp as $$
 begin

@@ -1,6 +1,7 @@
 -- What box-office adds to web-gateway's contacts (docs/reference/extension-points.md).
 
--- Billing lists the buyers. A gift of the staff is accepted by watching, but not by a check-in, which staff can enter.
+-- Billing lists the buyers, so this adds the recipients of transfers, and guests who have watched. A check-in does not
+-- make a guest a contact, because staff can enter one themselves.
 create or replace view v_contacts as
     select t.holder_id as user_id, s.course_id from tickets t join shows s using (show_id)
     where t.holder_id is distinct from t.buyer_id and t.holder_id is not null and not is_of_former_author(t.show_id)

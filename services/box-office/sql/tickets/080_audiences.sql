@@ -28,7 +28,7 @@ create or replace view v_event_orders as
         and not exists (select from ticket_types k where k.show_id = s.show_id and k.ticket_type_id = o.product_id)
         and not exists (select from billing.v_product_terms t where t.product_id = o.product_id and t.allows_custom_amount);
 
--- Orders are the seller's, so their right is needed in all of the seller's courses.
+-- `event_buyers` reveals the seller's orders, so it requires the permission in all of the seller's courses.
 create or replace view v_audiences as
     select kind, show_id as item_id, null::bigint as number, course_id,
         guarding_courses(show_id, course_id) || array(

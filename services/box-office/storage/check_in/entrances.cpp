@@ -19,6 +19,7 @@ namespace {
 constexpr db::statement select_entrance_by_secret{"entrances.select_entrance_by_secret", R"(
     select entrance_id, show_id, title, shows_attendee_names, opens_at, closes_at, state from tickets.entrance_facts where secret_hash = $1)"};
 
+// The entrance without a secret stands for manual check-ins on the attendee list, and is left out.
 constexpr db::statement select_entrances_of_show{"entrances.select_entrances_of_show", R"(
     select entrance_id, show_id, title, shows_attendee_names, opens_at, closes_at, state from tickets.entrance_facts
     where show_id = $1 and secret_hash is not null order by created_at, entrance_id)"};
@@ -56,6 +57,7 @@ constexpr db::statement count_by_quarter_hour{"entrances.count_by_quarter_hour",
     select date_bin('15 minutes', scanned_at, 'epoch') as since, count(*) as checked_in
     from tickets.entries where show_id = $1 and ordinal = 1 group by 1 order by 1)"};
 
+// An admission gets a row for each reason for which it should have been rejected. $2: include attendee names.
 constexpr db::statement select_invalid_entries{"entrances.select_invalid_entries", R"(
     select t.ticket_id, t.number, k.title as kind, w.reason, e.scanned_at, e.entrance, f.first_at, f.first_entrance,
       case when $2 then t.name else '' end as name

@@ -31,8 +31,8 @@ BOOST_DESCRIBE_STRUCT(
 std::optional<entrance> find_entrance(db::transaction& tx, std::string_view secret);
 std::vector<entrance> list_entrances(db::transaction& tx, const base::uuid& show_id); // the oldest first
 
-// The caller of these two has the show from lock_editable_show(). Both write the audit log. Throws request_error: a
-// bad title, the title of another entrance that is not revoked, or more than max_entrances.
+// `show` comes from lock_editable_show(), here and below. Both functions write the audit log. Throws request_error
+// for a bad title, the title of another entrance that is not revoked, or more than max_entrances.
 entrance add_entrance(db::transaction& tx, const base::keyring& keys, const site::actor& by, const show& show,
     std::string_view title, bool shows_attendee_names);
 // Idempotent. Throws request_error (not_found).

@@ -12,6 +12,7 @@ constexpr db::statement select_open_check_in{"manual.select_open_check_in",
 constexpr db::statement lock_listed_ticket{"manual.lock_listed_ticket",
     "select from tickets.tickets where ticket_id = $1 and show_id = $2 for no key update"};
 
+// The attendee list is recorded as the show's only entrance without a `secret_hash`.
 constexpr db::statement insert_list_entrance{"manual.insert_list_entrance", R"(
     insert into tickets.entrances (entrance_id, show_id, title, shows_attendee_names) values (gen_random_uuid(), $1, $2, false)
     on conflict do nothing)"};
@@ -60,9 +61,9 @@ void check_in_ticket(db::transaction& tx, const site::actor& by, const show& sho
 
 void undo_check_in(db::transaction& tx, const site::actor& by, const show& show, const base::uuid& ticket_id)
 {
-    const auto t = lock_ticket_for_check_in(tx, show, ticket_id);
+    const auto locked = lock_ticket_for_check_in(tx, show, ticket_id);
     if (tx.exec(undo_entries_of_today, show.show_id, ticket_id).affected_rows() > 0)
-        audit_ticket(tx, by, "ticket.undo_check_in", t);
+        audit_ticket(tx, by, "ticket.undo_check_in", locked);
 }
 
 } // namespace coursegate::box_office

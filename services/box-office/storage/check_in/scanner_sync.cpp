@@ -49,7 +49,8 @@ constexpr db::statement undo_manual_scan{"scans.undo_manual_scan", R"(
     update tickets.scans set is_admitted = false, rejection_reason = 'undone'
     where entrance_id = $1 and scan_id = $2 and is_manual and is_admitted returning ticket_id)"};
 
-// The stored key narrows the search. Only the name decides, or the link would tell which addresses hold a ticket.
+// `search_key` only narrows the search, because it includes the email address. The name itself must match, or a scanner
+// link could be used to find out which addresses hold a ticket. $3: the link shows names.
 constexpr db::statement select_matching_tickets{"scans.select_matching_tickets", R"(
     select t.number, case when $3 then t.name else '' end as name, k.title as kind
     from tickets.ticket_names t join tickets.ticket_types k using (ticket_type_id)
@@ -87,7 +88,7 @@ scan_result record_scan(db::transaction& tx, const entrance& entrance, const sca
 
 } // namespace
 
-std::vector<ticket_match> search_tickets_at_door(
+std::vector<ticket_match> search_tickets_at_entrance(
     db::transaction& tx, const entrance& entrance, const std::string& text)
 {
     return db::read_all<ticket_match>(
@@ -124,7 +125,7 @@ std::vector<scan_result> record_scans(
     }
     tx.exec(lock_scanned_tickets, entrance.show_id, numbers);
     for (std::size_t i = 0; i < scans.size(); ++i)
-        if (out[i].verdict == scan_verdict::in) // so far; the ticket's row decides
+        if (out[i].verdict == scan_verdict::in) // the code is authentic; now check the ticket's state
             out[i] = record_scan(tx, entrance, scans[i]);
     return out;
 }

@@ -1,13 +1,13 @@
 // Scanner sync: the offline ticket list that devices download, and the scans that they upload (tickets.scans).
 //
-// A queue cannot wait for the network, so the phone shows its verdict at once. The server may overrule an admission
+// People at the door cannot wait for the network, so the phone decides at once. The server may overrule an admission
 // for 1.5 seconds; later objections appear in the report. A scanner undoes only its own manual check-ins, so it
 // cannot make a scanned ticket unused.
 //
-// A ticket admits once on each day of a show, by the venue's time zone. A night that ends by 08:00 is no new day.
+// A ticket admits once on each day of a show, by the venue's time zone. A show that ends by 08:00 starts no new day.
 //
 // Phones fetch the whole list every 10 seconds, or 30 above 1,000 tickets. Many phones share an IP address, so the
-// scanner's routes are for `providers` and have no rate limit. Only genuine codes and manual check-ins are stored.
+// scanner's routes have no rate limit (`providers` in slice.json). Only genuine codes and manual check-ins are stored.
 #pragma once
 
 #include "storage/check_in/entrances.hpp"
@@ -32,7 +32,7 @@ struct ticket_match
 BOOST_DESCRIBE_STRUCT(ticket_match, (), (number, name, kind))
 
 // Up to ten tickets with this number or name, for a scanner without JavaScript. It reveals no more than the list does.
-std::vector<ticket_match> search_tickets_at_door(
+std::vector<ticket_match> search_tickets_at_entrance(
     db::transaction& tx, const entrance& entrance, const std::string& text);
 
 struct scan

@@ -12,7 +12,7 @@
 
 namespace coursegate::box_office {
 
-BOOST_DESCRIBE_STRUCT(reminder_recipient, (), (user_id, is_holder, is_unasked, has_entrance))
+BOOST_DESCRIBE_STRUCT(reminder_recipient, (), (user_id, is_holder, has_opted_in, has_entrance))
 
 namespace {
 
@@ -35,8 +35,10 @@ constexpr db::statement select_pending_reminders{"tickets.select_pending_reminde
 constexpr db::statement lock_show_for_share{
     "tickets.lock_show_for_share", "select * from tickets.shows where show_id = $1 for share"};
 
-// A reminder waits here for the end of quiet hours, and not in telegram-bot, which would still send it after
-// a cancellation. All instances insert in one order, so they can't deadlock.
+// Records and returns up to $3 people who are due the reminder $2 of show $1. It skips people who got their first
+// ticket only just now, and those whose tickets are all checked in (`is not true` keeps people without a ticket).
+// People in their quiet hours wait for a later call, except for a ticket holder's one-hour reminder. All instances
+// insert in the same order, so they cannot deadlock.
 constexpr db::statement insert_due_reminders{"tickets.insert_due_reminders", R"(
     with due as (
         select s.show_id, s.starts_at, r.step, a.user_id, a.is_holder
@@ -58,7 +60,7 @@ constexpr db::statement insert_due_reminders{"tickets.insert_due_reminders", R"(
     new as (
         insert into tickets.reminders (show_id, starts_at, step, user_id)
         select show_id, starts_at, step, user_id from due order by user_id on conflict do nothing returning user_id)
-    select user_id, is_holder, not tickets.has_asked_to_attend(show_id, user_id) as is_unasked,
+    select user_id, is_holder, tickets.has_asked_to_attend(show_id, user_id) as has_opted_in,
         exists (select from tickets.ticket_facts f
         where f.holder_id = due.user_id and f.show_id = $1 and f.state = 'valid' and f.has_entrance) as has_entrance
     from due join new using (user_id))"};
@@ -87,16 +89,16 @@ void send_reminder(db::transaction& tx, const base::keyring& keys, const show& s
     outbox::add(tx, "box-office", notification);
 }
 
-// True: more may be due.
-bool send_reminder_batch(db::transaction& tx, const base::keyring& keys, const pending_reminder& open)
+// Returns true if it sent any reminder, in which case more may be due.
+bool send_reminder_batch(db::transaction& tx, const base::keyring& keys, const pending_reminder& pending)
 {
-    const auto locked_show = db::read_first<show>(tx.exec(lock_show_for_share, open.show_id));
+    const auto locked_show = db::read_first<show>(tx.exec(lock_show_for_share, pending.show_id));
     if (!locked_show)
         return false;
     const auto people = db::read_all<reminder_recipient>(
-        tx.exec(insert_due_reminders, open.show_id, open.step, reminder_batch_size));
+        tx.exec(insert_due_reminders, pending.show_id, pending.step, reminder_batch_size));
     for (const auto& recipient : people)
-        send_reminder(tx, keys, *locked_show, open.step, recipient);
+        send_reminder(tx, keys, *locked_show, pending.step, recipient);
     return !people.empty();
 }
 
@@ -107,8 +109,8 @@ async::task<void> send_reminders(db::pool& db, const base::keyring& keys)
     const auto all = co_await db.read_once([](db::transaction& tx) {
         return db::read_all<pending_reminder>(tx.exec(select_pending_reminders));
     });
-    for (const auto& open : all) {
-        auto send_batch = [&](db::transaction& tx) { return send_reminder_batch(tx, keys, open); };
+    for (const auto& pending : all) {
+        auto send_batch = [&](db::transaction& tx) { return send_reminder_batch(tx, keys, pending); };
         for (bool has_more = true; has_more;)
             has_more = co_await db.transact(send_batch);
     }

@@ -21,13 +21,14 @@ constexpr db::statement select_ticket_type_sales{"tickets.select_ticket_type_sal
       case when k.is_enabled then (select seats_left::int from billing.v_seats_left where product_id = k.ticket_type_id)
         else 0 end as free,
       (select count(*)::int from billing.v_waiting where product_id = k.ticket_type_id and order_id is null) as waiting,
-      k.admits_to <> 'stream' as takes_place
+      k.admits_to <> 'stream' as takes_seat
     from tickets.ticket_types k, lateral (
       select coalesce(sum(quantity - returned) filter (where state = 'paid'), 0)::int as sold,
         coalesce(sum(quantity) filter (where state = 'open'), 0)::int as held
       from billing.v_goods_sales where item_id = k.ticket_type_id) s
     where k.show_id = $1 and not k.is_pass order by k.number)"};
 
+// Returns three groupings at once: totals, by day and by source. A column is null in the groupings that do not use it.
 constexpr db::statement select_revenue{"tickets.select_revenue", R"(
     select case when day is not null then 'days' when tracking_tag is not null then 'sources' else 'totals' end as list,
       coalesce(day, tracking_tag, '') as key, currency,
@@ -52,17 +53,17 @@ show_analytics load_show_analytics(db::transaction& tx, const show& show)
 {
     show_analytics out;
     int taken = 0; // of the show's seats
-    bool is_limited = true;
+    bool are_all_types_limited = true;
     for (const auto& row : tx.exec(select_ticket_type_sales, show.show_id)) {
         const auto& sales = out.ticket_types.emplace_back(db::read<ticket_type_sales>(row));
         out.sold += sales.sold;
         out.held += sales.held;
         out.waiting += sales.waiting;
-        if (!db::get<bool>(row, "takes_place"))
+        if (!db::get<bool>(row, "takes_seat"))
             continue;
         taken += sales.sold + sales.held;
-        is_limited = is_limited && sales.free;
-        out.free = is_limited ? std::optional(out.free.value_or(0) + *sales.free) : std::nullopt;
+        are_all_types_limited = are_all_types_limited && sales.free;
+        out.free = are_all_types_limited ? std::optional(out.free.value_or(0) + *sales.free) : std::nullopt;
     }
     const auto counts = tx.exec(count_show_tickets, show.show_id);
     out.season_pass_tickets = show.is_for_course() ? 0 : db::get<int>(counts[0], "season_pass_tickets");

@@ -12,7 +12,8 @@ BOOST_DESCRIBE_STRUCT(attendee_row, (),
 
 namespace {
 
-// These are the views behind the show's audiences.
+// Reads the view behind the show's audiences, so that the counts agree. $2: include purchases. A purchase alone does
+// not make anybody a participant.
 constexpr db::statement select_participants{"tickets.select_participants", R"(
     select user_id, bool_or(kind = 'registered') as is_registered, bool_or(kind = 'attended') as has_attended,
       bool_or(kind = 'waitlist') as is_waiting, bool_or(kind = 'event_buyers') as has_bought
@@ -20,6 +21,9 @@ constexpr db::statement select_participants{"tickets.select_participants", R"(
     group by user_id having bool_or(kind <> 'event_buyers') order by user_id)",
     db::keep_custom_plan};
 
+// $2 is the search text, $3 only_absent, $4 after, $5 the limit, $6 the offset, $7 the people, $8 the search tolerance,
+// $9 the nil uuid, and $10 and $11 the reader's courses and name. `page` has the valid tickets, and a row without a
+// ticket for each of $7 who holds none. With $7, an exact match of the ticket number sorts first.
 constexpr db::statement select_attendees{"tickets.select_attendees", R"(
     with page as materialized (
       select ticket_id, number, ticket_type_id, user_id, name || known_as as name from (
@@ -60,7 +64,7 @@ constexpr db::statement select_attendees{"tickets.select_attendees", R"(
     order by $7 is not null and (p.number::text = $2) is not true, p.number, p.user_id)",
     db::keep_custom_plan};
 
-// OFFSET has the costly arrived_at computed once for both counts.
+// `offset 0` keeps PostgreSQL from inlining the subquery, so the costly arrived_at is computed once for both counts.
 constexpr db::statement count_attendance{"tickets.count_attendance", R"(
     select count(*)::int as tickets, count(*) filter (where arrived_at is null)::int as absent,
       count(*) filter (where arrived_at is null and is_free)::int as total_free_no_shows

@@ -24,7 +24,7 @@ struct attendee
     int number = 0;    // of the ticket
     std::string name;  // the companion's, else that of the holder's account; may be empty
     std::string email; // of the holder's account; empty: none, or the account was deleted
-    std::string kind;  // its title
+    std::string kind;  // the title of the ticket type
     bool is_free = false;
     std::optional<base::time_point> arrived_at{}; // to an entrance or to the stream
     // The course's past shows with an entrance or a stream for which the holder took a free seat. 0 if the holder came

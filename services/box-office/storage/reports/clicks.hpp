@@ -9,7 +9,7 @@
 
 namespace coursegate::box_office {
 
-// `fingerprint` comes from site::visitor_mark(). Each is one statement, so db::pool::autocommit is enough.
+// `mark` comes from site::visitor_mark(). Each function runs one statement, so db::pool::autocommit is enough.
 void record_click(
     db::transaction& tx, const base::uuid& show_id, const std::string& tracking_tag, std::int32_t mark);
 void purge_click_fingerprints(db::transaction& tx);

@@ -49,7 +49,7 @@ constexpr db::statement select_funnel_revenue{"tickets.select_funnel_revenue", R
     join billing.v_paid_orders using (order_id) where is_sale group by 1, 2 order by 2)",
     db::keep_custom_plan};
 
-// A row for each source and currency. Gifts came by no link.
+// A row for each source and currency. Gifts are left out, because they have no source.
 constexpr db::statement select_event_sources{"tickets.select_event_sources", R"(
     with named as materialized (select * from billing.v_sources where course_id = any ($2::bigint[])),
     counts as (select tracking_tag, clicks, 0 as seats, null as currency, 0 as revenue from tickets.clicks where show_id = $1

@@ -1,4 +1,4 @@
-// What a show has brought: clicks, registrations, attendees, buyers and money. People are counted from the views of
+// The funnel of a show: clicks, registrations, attendees, buyers and money. People are counted from the views of
 // the audiences, so each figure is the length of its list. Money is as in billing.v_paid_orders.
 #pragma once
 
@@ -15,7 +15,7 @@
 
 namespace coursegate::box_office {
 
-// Each of the first four is a part of the one before.
+// From `clicked` to `bought`, each count is a subset of the one before.
 struct funnel_counts
 {
     int clicked = 0; // also those who registered without a counted click, such as guests

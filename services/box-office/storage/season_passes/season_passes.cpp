@@ -41,6 +41,8 @@ constexpr db::statement upsert_season{"tickets.upsert_season", R"(
     on conflict (ticket_type_id) do update set title = $3, currency = $6, amount = $7, is_enabled = $8
     where k.course_id = $2 and k.season is not null)"};
 
+// For the user $1. Without a show $2: all passes that are on sale or held. With a show: the held passes that admit to
+// it, or else, if the show has a paid ticket type, the passes on sale that would admit to it.
 constexpr db::statement select_season_offers{"tickets.select_season_offers", R"(
     with offers as (select k.ticket_type_id as season_id, k.title, k.description, k.season as term, k.currency, k.amount, h.*,
             exists (select from billing.v_listed_products where item_id = k.ticket_type_id and is_on_sale and can_be_paid) as is_on_sale,
@@ -107,7 +109,7 @@ season_pass save_season_pass(
             db::column<std::int64_t>(tx.exec(select_courses_of_seller, desired.course_id), "course_id"));
     auto before = find_season_pass(tx, desired.season_id);
     if (before && before->course_id != desired.course_id)
-        before.reset(); // the id is taken
+        before.reset(); // the id belongs to another course, so validate_new_season() rejects it
     if (!before)
         validate_new_season(tx, desired);
     else
@@ -119,9 +121,9 @@ season_pass save_season_pass(
     const auto description = describe_season_pass(desired, course.front().title, viewer.language);
     tx.exec(upsert_season, desired.season_id, desired.course_id, desired.title, desired.term, desired.covers,
         desired.currency, desired.amount, desired.is_enabled, description);
-    events::listings_changed e;
-    e.course_id = desired.course_id;
-    outbox::add(tx, "box-office", e, site::cause_of(by));
+    events::listings_changed event;
+    event.course_id = desired.course_id;
+    outbox::add(tx, "box-office", event, site::cause_of(by));
     site::write_audit(tx, "box-office", by, before ? "season.change" : "season.create",
         "course/" + std::to_string(desired.course_id) + "/season/" + base::to_string(desired.season_id),
         before ? season_audit_json(*before) : nlohmann::json(), season_audit_json(desired));

@@ -22,9 +22,9 @@ void notify_attendees_of_change(db::transaction& tx, const show& before, const s
     const auto now = base::now();
     std::vector<events::envelope> all;
     for (const auto& row : tx.exec(select_people_to_notify, after.show_id)) {
-        const auto n = show_change_notification(
+        const auto notification = show_change_notification(
             before, after, db::get<base::uuid>(row, "user_id"), db::get<bool>(row, "has_asked"), now);
-        all.push_back(events::wrap("box-office", n, {}));
+        all.push_back(events::wrap("box-office", notification, {}));
     }
     if (!all.empty())
         outbox::add_envelopes(tx, all);

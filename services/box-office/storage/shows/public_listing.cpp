@@ -52,7 +52,7 @@ constexpr db::statement select_admission{"tickets.select_admission", R"(
         case when s.is_live and s.state = 'announced' and tickets.is_still_watchable(s, r.days) then r.days end
             as recording_days,
         coalesce(r.is_viewer and (s.is_online or (select not bool_or(f.has_entrance) from tickets.ticket_facts f
-            where f.show_id = $1 and f.holder_id = $2 and f.state = 'valid')), false) as only_watches
+            where f.show_id = $1 and f.holder_id = $2 and f.state = 'valid')), false) as is_stream_only
     from tickets.shows s, (select max(recording_days) as days, bool_or(why <> 'staff') as is_viewer
         from tickets.v_stream_rights where show_id = $1 and user_id = $2) r
     where s.show_id = $1)"};
@@ -112,7 +112,7 @@ admission load_admission(db::transaction& tx, const base::uuid& show_id, const b
     const auto rows = tx.exec(select_admission, show_id, user_id);
     const auto row = rows.at(0);
     return {count_held_tickets(tx, show_id, user_id), db::get<bool>(row, "is_admitted"),
-        db::get_optional<int>(row, "recording_days"), db::get<bool>(row, "only_watches")};
+        db::get_optional<int>(row, "recording_days"), db::get<bool>(row, "is_stream_only")};
 }
 
 std::optional<std::string> find_poster(

@@ -47,7 +47,7 @@ BOOST_DESCRIBE_STRUCT(ticket_offer, (),
 std::vector<ticket_offer> list_ticket_offers(
     db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
 
-// The same without what billing says of the visitor and the seller, which costs most. For a list of shows.
+// A cheaper version for the list of shows. It omits the pass, `can_be_ordered`, `open_order_id` and `recording_days`.
 std::vector<ticket_offer> list_ticket_prices(
     db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
 
@@ -60,7 +60,7 @@ struct admission
     bool is_admitted = false; // by a ticket, as a student or as staff: may see the link
     // Set if the visitor may watch the stream or its recording now or later: the days of recording.
     std::optional<int> recording_days{};
-    bool is_stream_only = false; // the visitor is a viewer, and has no reason to expect a seat
+    bool is_stream_only = false; // the visitor, who is not just staff, may watch but has no seat at a venue
 };
 admission load_admission(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
 

@@ -24,7 +24,8 @@ struct show_status
     std::int64_t held = 0;             // seats of unpaid orders
     std::int64_t waiting = 0;          // people
     std::vector<base::money> income{}; // less refunds; empty: none
-    // Of "announcement", "seller", "terms", "payment_method", "link", "stream", "door", "poster". Empty once the show is over or cancelled.
+    // The remaining setup steps: "announcement", "seller", "terms", "payment_method", "link", "stream", "entrance" or
+    // "poster". Empty once the show is over or cancelled.
     std::vector<std::string> missing{};
     bool is_free = false; // no ticket type has a price; not part of the API response
     // Of an online show, possibly before its scheduled end; not in the API either.

@@ -24,7 +24,7 @@ namespace {
 
 constexpr std::int64_t max_shows_per_course = 1000; // docs/reference/storage.md
 
-// Of two forms that make the same show, the second waits here and then finds the show.
+// Serializes saves within a course, so a form that is submitted twice finds the show of the first submission.
 constexpr db::statement lock_shows_of_course{"tickets.lock_shows_of_course",
     "select pg_advisory_xact_lock(hashtextextended('tickets.shows/' || $1::bigint, 0))"};
 
@@ -114,7 +114,7 @@ show store_show(db::transaction& tx, const show& before, const show& desired)
     return after;
 }
 
-std::optional<base::uuid> apply_poster_change(
+std::optional<base::uuid> poster_id_after_change(
     db::transaction& tx, const show& before, const std::optional<std::string>& jpeg)
 {
     if (jpeg && jpeg->empty())
@@ -150,38 +150,39 @@ show save_show(db::transaction& tx, const site::visitor& viewer, const site::act
     const seat_counter taken_seats = [&](const std::optional<base::uuid>& ticket_type_id) {
         return db::get<std::int64_t>(tx.exec(select_taken_seats, details.show_id, ticket_type_id)[0], "n");
     };
-    const auto kinds_before = list_ticket_types(tx, details.show_id);
-    const auto ticket_types = merge_ticket_types(taken_seats, desired, kinds_before);
+    const auto types_before = list_ticket_types(tx, details.show_id);
+    const auto ticket_types = merge_ticket_types(taken_seats, desired, types_before);
     details.sequence = before.sequence;
-    details.poster_id = apply_poster_change(tx, before, desired.poster);
-    const auto was = is_new ? nlohmann::json() : show_audit_json(before, kinds_before);
-    if (was == show_audit_json(details, ticket_types) && details.join_url == before.join_url)
+    details.poster_id = poster_id_after_change(tx, before, desired.poster);
+    const auto audit_before = is_new ? nlohmann::json() : show_audit_json(before, types_before);
+    if (audit_before == show_audit_json(details, ticket_types) && details.join_url == before.join_url)
         return before;
     if (desired.version && *desired.version != before.version)
         throw show_outdated_error();
     if (!is_new)
         validate_show_update(before, details);
     if (!before.is_draft() && !site::rights_of(viewer, site::right::free_access).can_edit(details.course_id))
-        reject_giveaway_prices(desired, kinds_before, ticket_types);
+        reject_giveaway_prices(desired, types_before, ticket_types);
     if (details.is_over(base::now()) && (requires_notification(before, details) || before.is_draft()))
         throw show_in_past_error();
-    reject_sold_ticket_downgrade(taken_seats, before, desired, kinds_before, ticket_types);
+    reject_sold_ticket_downgrade(taken_seats, before, desired, types_before, ticket_types);
 
     const auto after = store_show(tx, before, details);
-    // This follows the write, because a past show gives its channel again once it is moved to the future.
+    // Checked after the write: a past show grants access to its channel again once it is moved to the future.
     if (!before.is_draft()) {
         const bool has_channel = !tx.exec(select_included_channel, details.show_id).empty();
         if (const auto field =
-                field_extending_free_admission(before, details, kinds_before, ticket_types, has_channel))
+                field_extending_free_admission(before, details, types_before, ticket_types, has_channel))
             site::require_free_access(viewer, details.course_id, *field);
     }
     if (after.starts_at > before.starts_at)
         tx.exec(delete_scans_before_opening, details.show_id);
-    for (const auto& k : ticket_types)
-        tx.exec(upsert_ticket_type, k.ticket_type_id, details.show_id, details.course_id, k.number, k.title,
-            k.currency, k.amount, k.capacity, k.is_enabled, k.admits_to, k.recording_days);
+    for (const auto& type : ticket_types)
+        tx.exec(upsert_ticket_type, type.ticket_type_id, details.show_id, details.course_id, type.number,
+            type.title, type.currency, type.amount, type.capacity, type.is_enabled, type.admits_to,
+            type.recording_days);
     // The ticket types say which tickets take the show's seats, so this check comes after them.
-    validate_capacity(taken_seats, std::nullopt,
+    validate_capacity(taken_seats, /*ticket_type_id=*/std::nullopt,
         details.is_online == before.is_online ? before.capacity : std::nullopt, details.capacity, "capacity");
     if (before.is_draft()) {
         ensure_pass_ticket_type(tx, after, viewer.language);
@@ -192,7 +193,7 @@ show save_show(db::transaction& tx, const site::visitor& viewer, const site::act
     else if (details.poster_id != before.poster_id)
         tx.exec(upsert_poster, details.show_id, db::bytea_param(*desired.poster));
     site::write_audit(tx, "box-office", by, is_new ? "show.create" : "show.change",
-        show_audit_target(details), was, show_audit_json(after, ticket_types));
+        show_audit_target(details), audit_before, show_audit_json(after, ticket_types));
     return after;
 }
 

@@ -12,7 +12,7 @@ namespace coursegate::box_office {
 
 // Creates or changes the show. An input that equals what is stored changes nothing, whatever its version; any other
 // input with an old version is rejected as `outdated`. A validation error in a ticket type names the field
-// "kinds[<index>].<member>".
+// "ticket_types[<index>].<member>".
 show save_show(db::transaction& tx, const site::visitor& viewer, const site::actor& by, show_input desired);
 
 // A second call changes nothing.

@@ -1,4 +1,4 @@
-// Loads shows, checks staff permissions, and formats start times.
+// Loads shows and their ticket types, and checks staff permissions.
 #pragma once
 
 #include "domain/shows/show.hpp"
@@ -30,8 +30,8 @@ show redact_for_staff(show show, const site::visitor& viewer);
 // The show for a staff page, checked against the permission that the route needs. Throws request_error (not_found) if
 // there is no such show or `viewer` may not see its course.
 show load_viewable_show(db::transaction& tx, const site::visitor& viewer, const base::uuid& show_id);
-// The same for a change; also throws request_error (forbidden) if `viewer` may only view it. Locks the show against other
-// changes, but not against new tickets and entrances.
+// The same for a change; also throws request_error (forbidden) if `viewer` may only view it. Locks the show against
+// other changes, but not against new tickets and entrances.
 show lock_editable_show(db::transaction& tx, const site::visitor& viewer, const base::uuid& show_id);
 
 // By number, including the ticket types that are no longer sold, and without the hidden pass.

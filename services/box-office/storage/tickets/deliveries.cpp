@@ -7,7 +7,7 @@
 namespace coursegate::box_office {
 
 BOOST_DESCRIBE_STRUCT(
-    ticket_delivery, (), (deduplication_key, occasion, recipient_id, has_email, has_other_account))
+    ticket_delivery, (), (deduplication_key, occasion, recipient_id, has_email, has_duplicate_email))
 
 namespace {
 
@@ -18,10 +18,11 @@ constexpr db::statement requeue_first_delivery{"tickets.requeue_first_delivery",
     update tickets.deliveries set queued_at = now()
     where deduplication_key = (select deduplication_key from tickets.deliveries order by queued_at limit 1 for update skip locked) returning deduplication_key)"};
 
-// The tickets may not yet have followed a merge of accounts.
+// New tickets go to their buyer, and others to their holder. If that account was merged and the tickets have not been
+// reassigned yet, the recipient is the surviving account.
 constexpr db::statement select_delivery{"tickets.select_delivery", R"(
     select d.deduplication_key, d.occasion, s.user_id as recipient_id, s.locale, s.time_zone, s.email <> '' as has_email,
-      exists (select from accounts.v_emails e where e.user_id = s.user_id and e.has_duplicate_email) as has_other_account,
+      exists (select from accounts.v_emails e where e.user_id = s.user_id and e.has_duplicate_email) as has_duplicate_email,
       array(select ticket_id from tickets.tickets where ticket_id = any (d.ticket_ids) order by ordinal) as ticket_ids, r.owner_id
     from tickets.deliveries d join tickets.tickets t on t.ticket_id = d.ticket_ids[1]
     cross join lateral (select case d.occasion when 'made' then t.buyer_id else t.holder_id end as owner_id) r
@@ -60,9 +61,9 @@ std::optional<ticket_delivery> find_delivery(db::transaction& tx, const std::str
     auto out = db::read<ticket_delivery>(rows[0]);
     out.locale = {db::get<std::string>(rows[0], "locale"), db::get<std::string>(rows[0], "time_zone")};
     for (const auto& id : db::get<std::vector<std::string>>(rows[0], "ticket_ids")) {
-        auto& t = out.tickets.emplace_back(find_ticket(tx, base::parse_uuid(id).value()).value());
-        if (t.holder_id == db::get<base::uuid>(rows[0], "owner_id"))
-            t.holder_id = out.recipient_id;
+        auto& added = out.tickets.emplace_back(find_ticket(tx, base::parse_uuid(id).value()).value());
+        if (added.holder_id == db::get<base::uuid>(rows[0], "owner_id"))
+            added.holder_id = out.recipient_id;
     }
     for (const auto& order : tx.exec(select_delivered_order, out.tickets.front().order_id)) {
         out.order_number = db::get<std::int64_t>(order, "number");

@@ -20,7 +20,7 @@ inline constexpr const char* deliveries_topic = "tickets.deliveries"; // for poo
 void queue_delivery(db::transaction& tx, const std::string& deduplication_key, delivery_occasion occasion,
     const std::vector<ticket>& tickets);
 
-// Returns the fact of the first delivery, and moves it to the end, so that one that fails blocks no other.
+// Returns the deduplication key of the oldest delivery, and requeues it last, so that a failing one blocks no other.
 std::optional<std::string> take_next_delivery(db::transaction& tx);
 
 // Nullopt if it is done, or its recipient has been erased.

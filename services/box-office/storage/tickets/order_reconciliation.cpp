@@ -12,7 +12,7 @@
 
 namespace coursegate::box_office {
 
-// What the SQL function reconcile_order() has done to a ticket.
+// What the SQL function reconcile_order() has done to a ticket. `made` means newly issued.
 BOOST_DEFINE_ENUM_CLASS(ticket_change, made, restored, returned)
 
 namespace {
@@ -22,14 +22,14 @@ constexpr db::statement select_unreconciled_of_buyer{"tickets.select_unreconcile
       select order_id from billing.v_bought_goods where user_id = $1
       union select order_id from tickets.tickets where buyer_id = $1 and state = 'valid')) order by 1)"};
 
-// Older shows are left to the event, which the outbox does not lose.
+// The sweep skips shows that ended over a day ago. Their orders are still reconciled on `entitlement_changed`.
 constexpr db::statement select_unreconciled_of_all{"tickets.select_unreconciled_of_all", R"(
     with live as (select show_id from tickets.shows where ends_at > now() - interval '1 day')
     select distinct order_id from tickets.unreconciled_orders(array(
       select b.order_id from live join tickets.ticket_types k using (show_id) join billing.v_bought_goods b on b.item_id = k.ticket_type_id
       union select order_id from live join tickets.tickets using (show_id) where state = 'valid')))"};
 
-// The last change of each ticket: money for a show that is refunded creates a ticket, and returns it at once.
+// Keeps only the last change of each ticket: a late payment for a refunded show issues a ticket and returns it at once.
 constexpr db::statement call_reconcile_order{"tickets.call_reconcile_order", R"(
     select distinct on (changed) changed, what from tickets.reconcile_order($1) with ordinality
     order by changed, ordinality desc)"};
@@ -40,13 +40,13 @@ void reconcile_order(db::transaction& tx, const base::keyring& keys, const base:
 {
     // One notification for each person, show and type of change.
     std::map<std::tuple<base::uuid, base::uuid, ticket_change>, std::vector<ticket>> changes;
-    bool is_refund_due = false;
+    bool has_published_return = false;
     for (const auto& row : tx.exec(call_reconcile_order, order_id)) {
         auto ticket = find_ticket(tx, db::get<base::uuid>(row, "changed")).value();
         const auto change = db::get<ticket_change>(row, "what");
         if (change == ticket_change::returned && ticket.is_cancelled)
         { // attendees know of the cancellation, and billing notifies them of the refund
-            if (!std::exchange(is_refund_due, true))
+            if (!std::exchange(has_published_return, true))
                 publish_goods_returned(tx, ticket.course_id);
         }
         else if (ticket.holder_id)

@@ -34,12 +34,13 @@ constexpr db::statement select_requests{"tickets.select_requests", R"(
 constexpr db::statement select_waiting_request{"tickets.select_waiting_request",
     "select * from tickets.ticket_requests where ticket_id = $1 and show_id = $2"};
 
+// Only the site's staff (a null course_id) decide on tickets that the course's former author sold.
 constexpr db::statement select_refund_approvers{"tickets.select_refund_approvers", R"(
     select distinct user_id from accounts.v_staff_permissions where can_edit @> '{sales,refunds}'
       and case when exists (select from tickets.shows_sold_before_transfer where show_id = $2) then course_id is null
         else course_id = $1 end)"};
 
-// The orders that are paid count, so that the count is right also before their tickets are issued.
+// Counts paid units in billing rather than tickets, so that orders whose tickets are not issued yet are included.
 constexpr db::statement select_returns{"tickets.select_returns", R"(
     select b.currency, sum(p.unit_count) as unit_count, count(*) as orders,
       coalesce(sum(b.rest * p.unit_count / (g.quantity - g.returned)) filter (where b.is_alone), 0)::bigint as amount
@@ -78,7 +79,9 @@ std::optional<refund_policy> find_refund_policy(db::transaction& tx, const base:
         return std::nullopt;
     if (!db::get<bool>(rows[0], "is_by_the_piece"))
         return refund_policy{.is_per_ticket = false};
-    return refund_policy{true, unit_price(rows[0]), db::get_optional<int>(rows[0], "percent").value_or(0)};
+    return refund_policy{.is_per_ticket = true,
+        .price = unit_price(rows[0]),
+        .percent = db::get_optional<int>(rows[0], "percent").value_or(0)};
 }
 
 void request_refund_approval(db::transaction& tx, const ticket& ticket)
@@ -100,8 +103,8 @@ void publish_goods_returned(db::transaction& tx, std::int64_t course_id)
 
 void notify_tickets_returned(db::transaction& tx, const std::vector<ticket>& returned)
 {
-    const bool has_asked = !tx.exec(select_requested_ticket, returned.front().ticket_id).empty();
-    outbox::add(tx, "box-office", tickets_returned_notification(returned, base::new_uuid(), has_asked));
+    const bool has_opted_in = !tx.exec(select_requested_ticket, returned.front().ticket_id).empty();
+    outbox::add(tx, "box-office", tickets_returned_notification(returned, base::new_uuid(), has_opted_in));
 }
 
 refund_terms load_refund_terms(db::transaction& tx, const ticket& ticket)
@@ -153,7 +156,7 @@ void decide_refund_request(db::transaction& tx, const base::keyring& keys, const
     const auto ticket = waiting();
     audit_ticket(tx, by, is_granted ? "ticket.approve_refund" : "ticket.decline_refund", ticket);
     if (is_granted) {
-        tx.exec(update_returned, ticket_id, "staff", by.name(), 100);
+        tx.exec(update_returned, ticket_id, "staff", by.name(), /*return_percent*/ 100);
         publish_goods_returned(tx, ticket.course_id);
         if (ticket.holder_id)
             notify_tickets_returned(tx, {ticket});

@@ -16,8 +16,8 @@ namespace coursegate::box_office {
 
 refund_terms load_refund_terms(db::transaction& tx, const ticket& ticket);
 
-// Returns the ticket, or asks the seller. `amount` is what the holder has read, in minor currency units, and
-// `is_request` whether the holder has read that the seller decides. Changes nothing the second time. Throws
+// Gives the ticket back, or requests the seller's approval. `amount` (in minor currency units) and `is_request`
+// (approval is needed) are the terms that the holder was shown. Idempotent. Throws
 // request_error: not_found; conflict with the reason, or naming "amount" if the terms have changed.
 ticket return_ticket(db::transaction& tx, const base::keyring& keys, const site::actor& by,
     const base::uuid& ticket_id, const base::uuid& holder_id, std::int64_t amount, bool is_request);

@@ -14,7 +14,7 @@
 namespace coursegate::box_office {
 namespace {
 
-constexpr int max_key_number = 255;
+constexpr int max_key_number = 255; // a ticket code has one byte for it
 
 // coursegate-ctl discard-secrets empties a private key. Its public key still verifies tickets.
 constexpr db::statement select_last_key{"tickets.select_last_key", R"(
@@ -29,7 +29,7 @@ constexpr db::statement select_key_at_issue_time{"tickets.select_key_at_issue_ti
 constexpr db::statement select_accepted_keys{"tickets.select_accepted_keys",
     "select number, public_key from tickets.keys where compromised_at is null order by number"};
 
-// Of two transactions that make the same number, the second one takes the key of the first.
+// If two transactions create the same key number at once, the first one's key is kept.
 constexpr db::statement insert_signing_key{"tickets.insert_signing_key",
     "insert into tickets.keys (number, public_key, private_key_ciphertext) values ($1, $2, $3) on conflict do nothing"};
 
@@ -104,14 +104,14 @@ std::map<std::string, std::string> ticket_qr_codes(
 
 std::optional<ticket_code_match> find_ticket_by_code(db::transaction& tx, std::string_view code)
 {
-    const auto facts = parse_ticket_code(code);
-    if (!facts || !is_authentic_code(code, list_public_keys(tx)))
+    const auto payload = parse_ticket_code(code);
+    if (!payload || !is_authentic_code(code, list_public_keys(tx)))
         return std::nullopt;
-    auto found = db::read_first<ticket>(tx.exec(select_ticket_by_number, facts->ticket));
+    auto found = db::read_first<ticket>(tx.exec(select_ticket_by_number, payload->ticket));
     // After a backup is restored, a number may have been given out again.
-    if (!found || static_cast<std::uint32_t>(found->show_number) != facts->show)
+    if (!found || static_cast<std::uint32_t>(found->show_number) != payload->show)
         return std::nullopt;
-    const bool is_current = found->issue == facts->issue;
+    const bool is_current = found->issue == payload->issue;
     return ticket_code_match{std::move(*found), is_current};
 }
 

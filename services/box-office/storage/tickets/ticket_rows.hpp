@@ -16,7 +16,7 @@ BOOST_DESCRIBE_STRUCT(ticket, (),
         created_at, scanned_at, is_cancelled, has_pending_transfer, request, can_transfer, can_return,
         has_entrance, recording_days, watched_at, time_zone, may_watch))
 
-// Writes the audit log. `action` is "ticket.transfer".
+// Writes the audit log. `action` is, for example, "ticket.transfer".
 void audit_ticket(db::transaction& tx, const site::actor& by, std::string_view action, const ticket& ticket);
 
 } // namespace coursegate::box_office

@@ -1,5 +1,5 @@
-// Loads tickets, provides their codes, and reconciles them with what billing has sold. transfers.hpp and returns.hpp have
-// the holder's actions.
+// Loads tickets, provides their codes, and reconciles them with what billing has sold. transfers.hpp and returns.hpp
+// have the holder's actions.
 #pragma once
 
 #include "domain/tickets/signing_key.hpp"
@@ -29,7 +29,7 @@ std::vector<ticket> list_user_tickets(db::transaction& tx, const base::uuid& use
 ticket load_own_ticket(db::transaction& tx, const base::uuid& ticket_id, const base::uuid& holder_id);
 ticket lock_own_ticket(db::transaction& tx, const base::uuid& ticket_id, const base::uuid& holder_id);
 
-// For storage/account_merge_and_deletion.hpp. Cancels the transfer links of `from`; the ticket of a deleted account stays valid.
+// For a merged and for a deleted account. Both cancel its transfer links, and its tickets stay valid.
 void reassign_user_tickets(db::transaction& tx, const base::uuid& from, const base::uuid& to);
 void anonymize_user_tickets(db::transaction& tx, const base::uuid& user_id);
 
@@ -64,11 +64,11 @@ std::optional<ticket_code_match> find_ticket_by_code(db::transaction& tx, std::s
 
 std::vector<public_key> list_public_keys(db::transaction& tx); // all that scanners accept, the oldest first
 
-// Creates key 1 if there is no key. The daemon's start and the first ticket call it.
+// Creates a key unless there is one that can sign. The sweep and the issuing of tickets call it.
 void ensure_signing_key(db::transaction& tx, const base::keyring& keys);
 
-// Creates the key that signs new tickets, and returns its number. `are_old_keys_compromised`: scanners reject all older keys,
-// and every ticket gets a new code. Throws request_error after 255 keys.
+// Creates the key that signs new tickets, and returns its number. `are_old_keys_compromised`: scanners reject all
+// older keys, and every ticket gets a new code. Throws request_error after 255 keys.
 int rotate_signing_key(
     db::transaction& tx, const base::keyring& keys, const site::actor& by, bool are_old_keys_compromised);
 

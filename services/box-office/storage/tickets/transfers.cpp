@@ -16,6 +16,7 @@ namespace {
 constexpr db::statement update_transfer_link{"tickets.update_transfer_link",
     "update tickets.tickets set transfer_token_hash = $2, offered_at = now() where ticket_id = $1"};
 
+// A null `offered_at` marks a claim link. Unlike a transfer link, it is not shown as a pending transfer.
 constexpr db::statement update_claim_link{"tickets.update_claim_link", R"(
     update tickets.tickets set transfer_token_hash = $2, offered_at = null where ticket_id = $1 and holder_id = buyer_id)"};
 

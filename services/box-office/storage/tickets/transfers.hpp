@@ -17,7 +17,7 @@ namespace coursegate::box_office {
 // Returns the secret of a new link, which is stored only as a hash. An older link stops working.
 std::string create_transfer_link(db::transaction& tx, const ticket& ticket);
 void cancel_transfer(db::transaction& tx, const ticket& ticket);
-// A transfer link that only the guest's mailbox learns of (ticket_delivery::needs_claim_link).
+// Stores a transfer link that is sent only to the guest's email address (see ticket_delivery::needs_claim_link).
 void store_claim_link(db::transaction& tx, const base::uuid& ticket_id, std::string_view secret);
 
 // nullopt: the link is unknown, revoked or used, or the ticket can no longer be transferred.

@@ -60,8 +60,8 @@ struct personal_calendar
 };
 std::optional<personal_calendar> find_calendar_by_token(db::transaction& tx, const std::string& token);
 
-// Whether an author's code or link has begun the session (docs/reference/security.md). With `course_id`: and that author does
-// not have this course.
+// Whether the session began with a sign-in code or link that an author issued (docs/reference/security.md). With
+// `course_id`, it is true only if that course is not one of that author's.
 bool is_author_issued_session(
     db::transaction& tx, const base::uuid& session_id, std::optional<std::int64_t> course_id = {});
 

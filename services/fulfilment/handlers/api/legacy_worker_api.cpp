@@ -1,6 +1,6 @@
 // The legacy worker API; its names and shapes can't be changed. Its workers list tasks and report a status. They have
-// no concept of a lease, so a lease is kept for them, by their key. Unknown fields and query parameters are ignored
-// here. web-gateway rewrites every rejection on these routes (legacy_errors.hpp).
+// no concept of a lease, so this code keeps a lease for them, under their API key. Unknown fields and query parameters
+// are ignored here. web-gateway rewrites every rejection on these routes (legacy_errors.hpp).
 //
 // Temporary until 2027-12-31: by then those workers use /v1. The routes below /api and /health in slice.json,
 // storage/legacy_worker_api_queries.hpp and web-gateway's legacy_errors go with it.
@@ -56,8 +56,10 @@ legacy_result lease_pending_tasks_route(const context& ctx, http::request& reque
         std::erase_if(listed, [](const task& task) { return task.is_started; });
         std::ranges::reverse(listed);
         listed.resize(std::min<std::size_t>(listed.size(), static_cast<std::size_t>(limit)));
-        for (auto& t :
-            lease_tasks(tx, filter, {worker_of(viewer), limit - static_cast<int>(listed.size()), false}))
+        for (auto& t : lease_tasks(tx, filter,
+                 {.assignee = worker_of(viewer),
+                     .max_tasks = limit - static_cast<int>(listed.size()),
+                     .is_started = false}))
             listed.push_back(std::move(t));
         ordered_json out{{"success", true}, {"tasks_sent", ordered_json::array()}};
         for (const auto& t : listed)

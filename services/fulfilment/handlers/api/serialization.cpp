@@ -65,9 +65,9 @@ package parse_package_body(site::body_reader& body)
         out.link_types.push_back(validate_link_type(type_name, "link_types"));
     out.accepts_file = body.optional_flag("accepts_file").value_or(false);
     for (const auto& name : body.optional_texts("required_fields").value_or(std::vector<std::string>()))
-        out.fields.push_back({name, true});
+        out.fields.push_back({.name = name, .is_required = true});
     for (const auto& name : body.optional_texts("optional_fields").value_or(std::vector<std::string>()))
-        out.fields.push_back({name, false});
+        out.fields.push_back({.name = name, .is_required = false});
     out.lease = std::chrono::seconds(
         body.optional_integer("lease_seconds", 0, max_number).value_or(out.lease.count()));
     out.max_attempts = body.optional_integer("max_attempts", 0, max_number).value_or(out.max_attempts);

@@ -96,7 +96,7 @@ struct homework_view
 struct homework_query
 {
     std::optional<base::uuid> package_id{};
-    std::optional<std::int64_t> before{};    // cursor: a unit's number
+    std::optional<std::int64_t> before{};    // cursor: a task's number
     std::optional<std::int64_t> lesson_id{}; // preselected in the form
     std::optional<base::uuid> reply_to{};
 
@@ -175,9 +175,9 @@ nlohmann::json lesson_or_reply_form_json(const homework_view& view, const submis
     nlohmann::json out{{"has_lessons", !view.lessons.empty()}, {"lessons", nlohmann::json::array()},
         {"wrong_lesson",
             form_values.form_error.field == "lesson_id" ? form_values.form_error.sentence : std::string()}};
-    for (const auto& l : view.lessons)
-        out["lessons"].push_back({{"value", l.lesson_id}, {"shown", l.title},
-            {"is_chosen", l.lesson_id == form_values.content.lesson_id}});
+    for (const auto& lesson : view.lessons)
+        out["lessons"].push_back({{"value", lesson.lesson_id}, {"shown", lesson.title},
+            {"is_chosen", lesson.lesson_id == form_values.content.lesson_id}});
     if (view.earlier)
         out["reply"] = {{"task_id", base::to_string(view.earlier->task_id)},
             {"feedback", site::markdown_to_html(view.earlier->result, 3)}};
@@ -205,7 +205,7 @@ nlohmann::json submission_row_json(const site::page_translator& tr, const task& 
 {
     const auto sent = submission_summary(task);
     return {{"path", path_of_own_task(task.task_id)}, {"sent", sent.empty() ? task.title : sent},
-        {"of", names_package && !sent.empty() ? task.title : std::string()},
+        {"package_name", names_package && !sent.empty() ? task.title : std::string()},
         {"lesson", task.lesson_title.value_or("")}, {"state", submission_status_label(tr, task)},
         {"is_done", task.state == task_state::done}, {"is_open", !has_ended(task.state)},
         {"when", tr.time_ago(task.ended_at.value_or(task.created_at))},
@@ -225,7 +225,7 @@ async_response render_homework_page(
         // A page that shows rejected input does not update itself, so that the input stays until it is sent
         // again.
         {"from", form_values.form_error.empty() ? page_query.path() : std::string()},
-        {"fault", form_values.form_error.field.empty() ? form_values.form_error.sentence : std::string()}};
+        {"error", form_values.form_error.field.empty() ? form_values.form_error.sentence : std::string()}};
     if (form_values.form_error.empty()) {
         form_values.content.lesson_id = page_query.lesson_id;
         if (view.earlier) {
@@ -247,7 +247,8 @@ async_response render_homework_page(
     data["has_packages"] = !data["packages"].empty();
     data["any_sent"] = !view.sent.empty();
     for (const auto& t : view.sent)
-        data["units"].push_back(submission_row_json(tr, t, !page_query.package_id && view.all.size() > 1));
+        data["submissions"].push_back(
+            submission_row_json(tr, t, !page_query.package_id && view.all.size() > 1));
     co_return to_response(ctx.pages.render_content("homework", data, reader_of(viewer)),
         form_values.form_error.empty() ? 200 : 422);
 }
@@ -286,9 +287,9 @@ submission_input read_submission_form(const http::request& request, const packag
     };
     const auto type = request.headers.get("Content-Type").value_or("");
     if (!site::is_multipart_type(type)) {
-        auto f = site::submitted_form(request, site::form::signed_in_limits);
-        read([&](const std::string& name) { return f.text_or(name.c_str(), ""); });
-        f.reject_unread_fields();
+        auto text_form = site::submitted_form(request, site::form::signed_in_limits);
+        read([&](const std::string& name) { return text_form.text_or(name.c_str(), ""); });
+        text_form.reject_unread_fields();
         return out;
     }
     const auto form = site::multipart::parse(type, request.body);
@@ -302,7 +303,7 @@ submission_input read_submission_form(const http::request& request, const packag
     return out;
 }
 
-// Only a buyer's file is read (site/upload_check.hpp).
+// web-gateway asks this before it reads an upload, so that only buyers can send large bodies (site/upload_check.hpp).
 async_response check_may_upload(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto package_id = site::path_uuid(request, "package");
@@ -341,7 +342,7 @@ async_response handle_submit_homework(const context& ctx, http::request& request
         form_values.form_error.sentence =
             ctx.pages.text(viewer.language, msg("You have no submissions left today."));
     form_values.content = std::move(params.content);
-    form_values.content.file.clear(); // the page can't show it again, and would copy it
+    form_values.content.file.clear(); // a form can't be refilled with a file
     homework_query same_page;
     same_page.package_id = package_id;
     same_page.reply_to = params.content.reply_to;

@@ -42,7 +42,6 @@ std::string path_of_package_form(const base::uuid& package_id)
     return path_of_tasks().append(packages_tab) + "/" + base::to_string(package_id);
 }
 
-// In the order of the form.
 std::string link_type_label(const site::page_translator& tr, link_type type)
 {
     switch (type) {
@@ -81,8 +80,8 @@ package_fields to_form_fields(const package& package)
     if (package.due)
         out["due_hours"] = std::to_string(std::chrono::ceil<std::chrono::hours>(*package.due).count());
     std::vector<std::string> required_names, optional_names;
-    for (const auto& f : package.fields)
-        (f.is_required ? required_names : optional_names).push_back(f.name);
+    for (const auto& field : package.fields)
+        (field.is_required ? required_names : optional_names).push_back(field.name);
     out["needed_fields"] = join_lines(required_names);
     out["other_fields"] = join_lines(optional_names);
     for (const auto kind : package.link_types)
@@ -138,9 +137,9 @@ package parse_package_fields(package package, const package_fields& form_values)
     package.accepts_file = form_values.contains("accepts_file");
     package.fields.clear();
     for (const auto& name : non_empty_lines(form_values.at("needed_fields")))
-        package.fields.push_back({name, true});
+        package.fields.push_back({.name = name, .is_required = true});
     for (const auto& name : non_empty_lines(form_values.at("other_fields")))
-        package.fields.push_back({name, false});
+        package.fields.push_back({.name = name, .is_required = false});
     return package;
 }
 
@@ -202,7 +201,7 @@ page_response render_package_form(const context& ctx, const visitor& viewer, bas
     const bool is_field_error = std::ranges::find(validated_inputs, error.field) != validated_inputs.end();
     if (is_field_error)
         data["wrong"][error.field] = true;
-    data["at_field"] = is_field_error;
+    data["is_field_error"] = is_field_error;
     for (const auto& course : view.courses)
         if (!view.saved || view.saved->course_id == course.course_id) // a package can't change its course
             data["courses"].push_back({{"id", course.course_id}, {"course_title", course.title},
@@ -217,7 +216,7 @@ page_response render_package_form(const context& ctx, const visitor& viewer, bas
             {{"package_title", view.saved->title}, {"amount", format_daily_limit(tr, *view.saved)},
                 {"about_html", site::markdown_to_html(view.saved->description, 3)},
                 {"inputs", form_inputs_json(tr, *view.saved, {})}});
-    data["room"] = format_storage_usage(tr, view.stored, ctx.limits);
+    data["storage_usage"] = format_storage_usage(tr, view.stored, ctx.limits);
     co_return render_staff_page(ctx, viewer, "package_form", packages_tab, std::move(data), error.sentence);
 }
 
@@ -253,9 +252,9 @@ page_response edit_package_page(const context& ctx, http::request& request, cons
 page_response save_package_form(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request, site::form::signed_in_limits);
-    const auto form_values = read_package_fields(f);
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request, site::form::signed_in_limits);
+    const auto form_values = read_package_fields(form);
+    form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const auto error =
         co_await site::catch_form_error(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {

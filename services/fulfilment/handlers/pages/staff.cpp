@@ -66,7 +66,7 @@ nlohmann::json task_row_json(const site::page_translator& tr, const task& task)
     nlohmann::json out{{"path", path}, {"sent", sent.empty() ? task.title : sent},
         {"facts", std::move(facts)},
         {"reason", task.state == task_state::failed ? task.result : std::string()}, {"late", ""},
-        {"can_send_back", task.state == task_state::failed}};
+        {"can_requeue", task.state == task_state::failed}};
     if (task.is_late(tr.now()))
         out["late"] = tr.text(msg("was due {when}"), {{"when", tr.format_time(*task.due_at)}});
     return out;
@@ -82,7 +82,7 @@ struct task_section
 struct task_list_view
 {
     bool has_packages = false;
-    task_counts counted;
+    task_counts counts;
     std::vector<task_section> sections;
     std::optional<std::int64_t> next_cursor; // cursor of the next page: a task's number
 };
@@ -115,8 +115,8 @@ std::vector<task_section> load_urgent_task_sections(db::transaction& tx, const v
 http::response render_staff_page(const context& ctx, const visitor& viewer, std::string_view name,
     std::string_view path, nlohmann::json data, const std::string& error)
 {
-    data["fault"] = error;
-    data["sells"] = site::rights_of(viewer, site::right::sales).can_edit_any();
+    data["error"] = error;
+    data["may_sell"] = site::rights_of(viewer, site::right::sales).can_edit_any();
     for (const auto& [tab, title, required_right] : work_tabs)
         if (site::rights_of(viewer, required_right).is_staff())
             data["tabs"].push_back({{"path", path_of_tasks().append(tab)},
@@ -140,7 +140,7 @@ page_response task_list_page(const context& ctx, http::request& request, const v
         const auto rights = site::rights_of(viewer);
         task_list_view out;
         out.has_packages = !list_packages(tx, rights).empty();
-        out.counted = total_task_counts(tx, rights, base::now() - task_count_period);
+        out.counts = total_task_counts(tx, rights, base::now() - task_count_period);
         if (filter_key.empty()) {
             out.sections = load_urgent_task_sections(tx, viewer);
             return out;
@@ -167,16 +167,16 @@ page_response task_list_page(const context& ctx, http::request& request, const v
     });
 
     const site::page_translator tr(ctx.pages, viewer);
-    const bool is_used = view.counted.total() > 0 || !view.sections.empty();
+    const bool is_used = view.counts.total() > 0 || !view.sections.empty();
     nlohmann::json data{{"no_package", !view.has_packages}, {"not_sold", view.has_packages && !is_used},
-        {"is_used", is_used}, {"nothing", is_used && view.sections.empty()},
-        {"can_take", view.counted.waiting > 0}, {"has_own", false}};
+        {"is_used", is_used}, {"is_list_empty", is_used && view.sections.empty()},
+        {"can_claim", view.counts.waiting > 0}, {"has_own", false}};
     for (const auto& list_filter : list_filters)
         data["lists"].push_back(
             {{"path",
                  path_of_tasks() + (list_filter.key.empty() ? "" : "?show=" + std::string(list_filter.key))},
                 {"name", tr.text(list_filter.name)}, {"chosen", list_filter.key == filter_key},
-                {"count", list_filter.count != nullptr ? tr.number(view.counted.*list_filter.count)
+                {"count", list_filter.count != nullptr ? tr.number(view.counts.*list_filter.count)
                                                        : std::string()}});
     for (const auto& listed : view.sections) {
         nlohmann::json section{{"section", tr.text(listed.name)}, {"is_own", listed.is_own},

@@ -99,13 +99,13 @@ page_response render_task_page(
     const bool can_change = site::rights_of(viewer).can_edit(task.course_id);
     nlohmann::json data{{"title", task.title}, {"number", std::to_string(task.number)},
         {"path", path_of_task(task.task_id)}, {"email", view.buyer_email}, {"due", ""},
-        {"standing", task_status_text(tr, task, is_own_lease)}, {"sent", submission_json(tr, task)},
+        {"status_text", task_status_text(tr, task, is_own_lease)}, {"sent", submission_json(tr, task)},
         {"is_open", !has_ended(task.state)}, {"is_done", task.state == task_state::done},
         {"is_failed", task.state == task_state::failed}, {"has_file", !task.file.empty()},
         {"typed", std::move(result_text)}, {"token", std::to_string(task.token)},
-        {"is_mine", is_own_lease && can_change},
-        {"can_take", task.state == task_state::waiting && can_change},
-        {"can_send_back", task.state == task_state::failed && can_change},
+        {"is_own_lease", is_own_lease && can_change},
+        {"can_claim", task.state == task_state::waiting && can_change},
+        {"can_requeue", task.state == task_state::failed && can_change},
         {"can_cancel", next_state(task.state, task_trigger::cancelled).has_value() && can_change},
         {"has_answer", has_ended(task.state) && !task.result.empty()},
         {"feedback", site::markdown_to_html(task.result, 3)}, {"has_past", !view.past_leases.empty()},
@@ -183,9 +183,9 @@ page_response download_task_file(const context& ctx, http::request& request, con
 page_response handle_claim_task(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request);
-    const auto token = f.text_or("token", "");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto token = form.text_or("token", "");
+    form.reject_unread_fields();
     std::string error;
     if (token.empty()) {
         const auto leased_task = co_await claim_task(ctx, viewer, id);
@@ -258,9 +258,9 @@ page_response handle_requeue_task(const context& ctx, http::request& request, co
 page_response handle_cancel_task(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request);
-    const auto reason = f.text("reason");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto reason = form.text("reason");
+    form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const auto error =
         co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {

@@ -30,7 +30,7 @@ page_response worker_statistics_page(const context& ctx, http::request& request,
         data["workers"].push_back({{"worker", stats.name.empty() ? tr.text(msg("someone")) : stats.name},
             {"active_leases", tr.number(stats.active_leases)}, {"done", tr.number(stats.done)},
             {"failed", tr.number(stats.failed)}, {"seen", tr.time_ago(stats.last_seen_at)},
-            {"is_silent", stats.unresponsive_since.has_value()}});
+            {"is_unresponsive", stats.unresponsive_since.has_value()}});
     co_return render_staff_page(ctx, viewer, "worker_stats", "/workers", std::move(data));
 }
 

@@ -37,7 +37,8 @@ create or replace view v_today as
            null::text as title, null::text as time_zone, false as is_at_venue
     from tasks t join packages p using (package_id) where t.state = 'waiting';
 
--- For the lesson page. `is_used_today`: the day's units are used up. Only /homework shows rarer reasons for having none.
+-- For the lesson page. `is_used_today`: the day's units are used up. Only /homework shows rarer reasons for having
+-- none.
 create or replace view v_current_packages as
     select b.user_id, b.course_id, p.title, '/homework?package=' || p.package_id as path,
         exists (select from quota_days d join tasks t using (user_id, package_id, day)
@@ -47,7 +48,7 @@ create or replace view v_current_packages as
     from billing.v_bought_goods b join packages p on p.package_id = b.item_id
     where b.since <= now() and coalesce(b.until > now(), true);
 
--- Feedback is news for three days, or until the student sends the next homework.
+-- Feedback stays on the home page for three days, or until the student sends the next homework.
 create or replace view v_home_items as
     select t.user_id, 'homework_review' as kind, p.course_id, coalesce(nullif(o.lesson_title, ''), p.title) as title,
         '/homework?task=' || t.task_id as path, t.ended_at as since, null::timestamptz as until,

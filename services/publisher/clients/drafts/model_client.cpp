@@ -82,19 +82,19 @@ async::task<model_response> call_model(http::client& web, const model_endpoint& 
 {
     const auto end = std::chrono::steady_clock::now() + model_timeout;
     model_response out;
-    for (const bool is_older : {false, true}) {
+    for (const bool is_legacy : {false, true}) {
         http::client_request request;
         request.method = "POST";
         request.url = model.url + call.path;
         request.upstream = "model";
         request.headers.set("Content-Type", "application/json");
         if (model.is_anthropic)
-            request.headers.set("anthropic-version", is_older ? "2023-06-01" : "2026-10-21");
-        if (const std::string key(model.key.expose()); model.is_anthropic && is_older)
+            request.headers.set("anthropic-version", is_legacy ? "2023-06-01" : "2026-10-21");
+        if (const std::string key(model.key.expose()); model.is_anthropic && is_legacy)
             request.headers.set("x-api-key", key);
         else if (!key.empty())
             request.headers.set("Authorization", "Bearer " + key);
-        request.body = (is_older ? call.legacy : call.current)
+        request.body = (is_legacy ? call.legacy : call.current)
                            .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
         request.deadline =
             std::chrono::ceil<std::chrono::milliseconds>(end - std::chrono::steady_clock::now());

@@ -14,7 +14,7 @@ model_settings read_model_settings(runtime::environment& env)
         "API URL of the language model that drafts posts, such as https://api.openai.com/v1; empty: "
         "disabled",
         "");
-    out.text.key = env.secret("MODEL_KEY", "API key for MODEL_URL, if required", false);
+    out.text.key = env.secret("MODEL_KEY", "API key for MODEL_URL, if required", /*required=*/false);
     out.text.name = env.text("MODEL_NAME", "name of the model at MODEL_URL", "");
     const auto api_type =
         env.text("MODEL_API_TYPE", "API type of MODEL_URL: openai (Chat Completions) or anthropic", "openai");
@@ -27,7 +27,7 @@ model_settings read_model_settings(runtime::environment& env)
         "MODEL_IMAGE_NAME", "name of the model that generates poster backgrounds; empty: disabled", "");
     out.image.url = env.url("MODEL_IMAGE_URL",
         "OpenAI-compatible API URL of the image model; empty: use MODEL_URL and MODEL_KEY", "");
-    out.image.key = env.secret("MODEL_IMAGE_KEY", "API key for MODEL_IMAGE_URL", false);
+    out.image.key = env.secret("MODEL_IMAGE_KEY", "API key for MODEL_IMAGE_URL", /*required=*/false);
 
     constexpr std::array api_types{"openai", "anthropic"};
     if (std::ranges::find(api_types, api_type) == api_types.end())

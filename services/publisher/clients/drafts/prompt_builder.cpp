@@ -14,7 +14,8 @@
 namespace coursegate::publisher {
 namespace {
 
-// Seven digits with nothing but blanks, hyphens and brackets between them count as a phone number.
+// Removes words with an @, and phone numbers: seven or more digits with only blanks, hyphens, dots and brackets between
+// them.
 std::string redact_contacts(std::string_view user_text)
 {
     auto text = input::clean_text(user_text);
@@ -77,9 +78,9 @@ std::string build_image_prompt(const draft_input& input)
            subject_json(input).dump();
 }
 
-parsed_draft parse_model_text(std::string_view model_output, bool is_cut, const post_facts& facts)
+parsed_draft parse_model_text(std::string_view model_output, bool is_truncated, const post_facts& facts)
 {
-    if (is_cut)
+    if (is_truncated)
         return {"", "The answer was cut off. Write a much shorter post."};
     const auto begin = std::min(model_output.find('{'), model_output.size());
     const auto object = nlohmann::json::parse(

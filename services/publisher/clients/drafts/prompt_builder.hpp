@@ -27,6 +27,6 @@ struct parsed_draft
     std::string error; // for the model, in English; empty: the text passes the strict rules
 };
 // `model_output` should be {"text": …}; words or a fence around the object are ignored.
-parsed_draft parse_model_text(std::string_view model_output, bool is_cut, const post_facts& facts);
+parsed_draft parse_model_text(std::string_view model_output, bool is_truncated, const post_facts& facts);
 
 } // namespace coursegate::publisher

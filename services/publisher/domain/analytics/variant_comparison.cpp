@@ -38,19 +38,20 @@ double log_marginal_likelihood(const outcomes& counts)
            log_beta(prior_buyers, prior_others);
 }
 
-double log_likelihood(const outcomes& counts, double share)
+double log_likelihood(const outcomes& counts, double conversion_rate)
 {
-    return (counts.buyers > 0 ? counts.buyers * std::log(share) : 0) +
-           (counts.others > 0 ? counts.others * std::log1p(-share) : 0);
+    return (counts.buyers > 0 ? counts.buyers * std::log(conversion_rate) : 0) +
+           (counts.others > 0 ? counts.others * std::log1p(-conversion_rate) : 0);
 }
 
-// Ville's inequality: under the true share, mixture / likelihood ever reaches 1 / error_rate with at most that probability.
+// Ville's inequality: under the true rate, mixture / likelihood ever reaches 1 / error_rate with at most that
+// probability.
 bool is_hypothesis_rejected(double log_ratio)
 {
     return log_ratio >= -std::log(error_rate);
 }
 
-// The last share that is not rejected, on the way from the observed share to `outside`.
+// Bisects between the observed rate and `outside` (0 or 1) for the rate at which the test begins to reject.
 double find_interval_bound(const outcomes& counts, double outside)
 {
     const double mixture = log_marginal_likelihood(counts);
@@ -76,7 +77,7 @@ int winning_variant(const conversion& first, const conversion& second)
     const auto second_counts = count_outcomes(second);
     const outcomes pooled{
         first_counts.buyers + second_counts.buyers, first_counts.others + second_counts.others};
-    // If the likeliest common share is rejected, every common share is.
+    // If the test rejects the likeliest common rate, it rejects every common rate, so the variants differ.
     if (first_counts.buyers + first_counts.others == 0 || second_counts.buyers + second_counts.others == 0 ||
         !is_hypothesis_rejected(log_marginal_likelihood(first_counts) +
                                 log_marginal_likelihood(second_counts) -

@@ -9,7 +9,7 @@
 
 namespace coursegate::publisher {
 
-// More buyers than clicks (a buyer has passed the page's URL on) count as that many clicks.
+// There can be more buyers than clicks if somebody passes the page's URL on. Each buyer then counts as a click.
 struct conversion
 {
     std::int64_t clicks = 0;

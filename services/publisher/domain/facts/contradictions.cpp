@@ -182,10 +182,11 @@ std::vector<text_finding> find_contradictions(
 {
     using namespace std::chrono;
     std::vector<text_finding> out;
-    std::set<std::string> reported{""};
+    std::set<std::string> reported{""}; // an empty excerpt means that nothing is wrong
     const auto add = [&](text_rule rule, std::string_view source_text) {
         if (const auto excerpt = input::clean_text(source_text); reported.insert(excerpt).second)
-            out.push_back({rule, excerpt, {message_for_rule(rule, true), {{"found", excerpt}}}});
+            out.push_back(
+                {rule, excerpt, {message_for_rule(rule, /*is_certain=*/true), {{"found", excerpt}}}});
     };
     const auto tokens = split_prose(prose);
     for (std::size_t i = 1; i + 1 < tokens.size() && !facts.prices.empty(); ++i)
@@ -195,10 +196,10 @@ std::vector<text_finding> find_contradictions(
     const auto local = [&](base::time_point time) {
         return floor<minutes>(time) + minutes(texts::offset_of_zone(facts.time_zone, time));
     };
-    const auto start = local(*facts.starts_at), now = local(published_at);
+    const auto start = local(*facts.starts_at), publish_time = local(published_at);
     for (std::size_t i = 1; i + 1 < tokens.size(); ++i)
-        add(text_rule::wrong_date,
-            wrong_day_at(tokens[i - 1], tokens[i], tokens[i + 1], floor<days>(start), floor<days>(now)));
+        add(text_rule::wrong_date, wrong_day_at(tokens[i - 1], tokens[i], tokens[i + 1], floor<days>(start),
+                                       floor<days>(publish_time)));
     add(text_rule::wrong_date, wrong_time_in(tokens, start - floor<days>(start)));
     return out;
 }

@@ -1,4 +1,5 @@
-// Finds the prices and dates in an author's own words that differ from the facts. It looks for slips, not for disguises.
+// Finds the prices and dates in an author's own words that differ from the facts. It catches mistakes, not deliberate
+// obfuscation.
 #pragma once
 
 #include "domain/facts/text_validation.hpp"

@@ -17,10 +17,11 @@ struct fact_word
     std::size_t matched = 0; // letters of the word that the list spells out; the rest is an ending
 };
 
-// `word` is folded by input::fold_letter(). Also finds a word that is spelled with look-alikes of the other alphabet, or is drawn out.
+// `word` is folded by input::fold_letter(). Also finds words with homoglyphs of the other alphabet, or with repeated
+// letters ("freeee").
 std::optional<fact_word> find_fact_word(const std::u32string& word);
 
-// Whether more letters could make a listed word of `letters`, which are read in the same ways.
+// Whether `letters`, in any of those spellings, is the beginning of a listed word.
 bool is_fact_word_prefix(const std::u32string& letters);
 
 } // namespace coursegate::publisher

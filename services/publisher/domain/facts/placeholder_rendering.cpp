@@ -84,7 +84,7 @@ std::string format_seats_left(const post_facts& facts, const texts::localizer& l
 // Returns false if a placeholder of the line has no value.
 bool fill_line(site::text_line& line, const std::vector<placeholder>& placeholders, std::string_view link)
 {
-    const auto is_phrase = [](char32_t c) { return input::is_letter(c) || (c >= U'0' && c <= U'9'); };
+    const auto is_alphanumeric = [](char32_t c) { return input::is_letter(c) || (c >= U'0' && c <= U'9'); };
     bool has_words = false;
     for (auto& span : line) {
         if (span.url == "{{link}}")
@@ -96,7 +96,7 @@ bool fill_line(site::text_line& line, const std::vector<placeholder>& placeholde
             const bool is_capital = !has_words && (name == "price" || name == "term" || name == "seats_left");
             span.text = is_capital ? map_first_character(found->value, input::upper_case) : found->value;
         }
-        has_words = has_words || std::ranges::any_of(input::to_code_points(span.text), is_phrase);
+        has_words = has_words || std::ranges::any_of(input::to_code_points(span.text), is_alphanumeric);
     }
     return true;
 }
@@ -169,8 +169,8 @@ std::vector<placeholder> placeholders_of(
     out.push_back({"title", sanitize_line(facts.title, max_value_length), facts.has_subject()});
     out.push_back({"course", sanitize_line(facts.course, max_value_length)});
     if (facts.starts_at) {
-        out.push_back({"date", localizer.format_day(*facts.starts_at), true});
-        out.push_back({"time", localizer.format_clock(*facts.starts_at), true});
+        out.push_back({"date", localizer.format_day(*facts.starts_at), /*is_required=*/true});
+        out.push_back({"time", localizer.format_clock(*facts.starts_at), /*is_required=*/true});
         out.push_back({"venue",
             facts.is_online ? localizer.text(msg("Online")) : sanitize_line(facts.place, max_value_length)});
     }
@@ -193,21 +193,21 @@ rendered_text render_post_text(std::string_view text, const post_facts& facts, s
     std::string_view link, std::string_view ad_label, std::string_view note)
 {
     const auto placeholders = placeholders_of(facts, locale, link);
-    const auto mark = sanitize_line(ad_label, max_ad_label_length);
-    const auto capacity = max_message_length - (mark.empty() ? 0 : input::to_code_points(mark).size() + 2);
+    const auto label = sanitize_line(ad_label, max_ad_label_length);
+    const auto capacity = max_message_length - (label.empty() ? 0 : input::to_code_points(label).size() + 2);
 
     post_lines lines;
     if (!note.empty())
-        lines.add({{.text = sanitize_line(note, max_note_length)}}, false);
-    bool has_gap = true; // lines that are left out leave no wider gap
+        lines.add({{.text = sanitize_line(note, max_note_length)}}, /*has_gap=*/false);
+    bool has_gap = true; // a blank line comes next; several in a row count as one
     bool is_truncated = false;
     for (auto& line : parse_post_text(text, facts))
         if (line.empty())
             has_gap = true;
         else if (!is_truncated && fill_line(line, placeholders, link))
             is_truncated = !lines.add(std::move(line), std::exchange(has_gap, false), capacity);
-    if (!mark.empty())
-        lines.add({{.text = mark}}, true);
+    if (!label.empty())
+        lines.add({{.text = label}}, /*has_gap=*/true);
     auto message = site::render_message(lines.all);
     return {std::move(message.html), std::move(message.plain), lines.length, is_truncated};
 }

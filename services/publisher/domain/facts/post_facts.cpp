@@ -8,20 +8,20 @@
 
 namespace coursegate::publisher {
 
-std::vector<material_fact> changed_material_facts(const post_facts& before, const post_facts& now)
+std::vector<material_fact> changed_material_facts(const post_facts& before, const post_facts& current)
 {
     const auto price = [](const post_facts& facts) {
         return std::tie(facts.prices, facts.is_lowest_price, facts.term, facts.days, facts.until);
     };
     std::vector<material_fact> out;
     // A cancelled show has no tickets, which does not count as a price change.
-    if (price(before) != price(now) && before.is_cancelled == now.is_cancelled)
+    if (price(before) != price(current) && before.is_cancelled == current.is_cancelled)
         out.push_back(material_fact::price);
-    if (before.starts_at != now.starts_at || before.time_zone != now.time_zone)
+    if (before.starts_at != current.starts_at || before.time_zone != current.time_zone)
         out.push_back(material_fact::time);
-    if (before.place != now.place || before.is_online != now.is_online)
+    if (before.place != current.place || before.is_online != current.is_online)
         out.push_back(material_fact::venue);
-    if (before.is_cancelled != now.is_cancelled)
+    if (before.is_cancelled != current.is_cancelled)
         out.push_back(material_fact::cancelled);
     return out;
 }

@@ -30,7 +30,7 @@ struct post_facts
     std::string path;        // of the subject's page on the site, where the post's link ends; has no query
 
     std::vector<base::money> prices; // one price in each of its currencies; empty: nothing is sold
-    bool is_lowest_price = false;    // a show has dearer tickets, too
+    bool is_lowest_price = false;    // a show also has more expensive tickets
     // Billing's word, so that a term which this program does not know is stored unchanged. Empty for shows and lessons.
     std::string term;
     std::int64_t days = 0;                 // of the term "days"
@@ -50,8 +50,8 @@ struct post_facts
     bool operator==(const post_facts&) const = default;
 };
 
-// A person approves a change of these. The title, the description, the seats left and the number of lessons change
-// without asking.
+// The facts whose change may need a new approval. The title, the description, the seats left and the number of lessons
+// are updated without one.
 enum class material_fact
 {
     price, // with its term
@@ -60,7 +60,7 @@ enum class material_fact
     cancelled,
 };
 
-std::vector<material_fact> changed_material_facts(const post_facts& before, const post_facts& now);
+std::vector<material_fact> changed_material_facts(const post_facts& before, const post_facts& current);
 
 // Where Telegram and the post's page get the poster. `revision` is the post's. The URL changes with whatever the
 // poster shows, because Telegram keeps a preview by its URL. An empty `site_url` gives the path.

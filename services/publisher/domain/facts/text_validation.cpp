@@ -92,7 +92,7 @@ std::u32string check_and_mask_placeholders(std::string_view text, const post_fac
             if (span.url == "{{link}}")
                 line_placeholders.insert("link");
             else if (!span.url.empty())
-                out.add(text_rule::address, true, span.url);
+                out.add(text_rule::address, /*is_certain=*/true, span.url);
             if (span.placeholder.empty()) {
                 // Telegram shows the language above a code block.
                 for (const auto character : input::to_code_points(
@@ -105,7 +105,7 @@ std::u32string check_and_mask_placeholders(std::string_view text, const post_fac
             }
             const auto found = std::ranges::find(placeholders, span.placeholder, &placeholder::name);
             if (found == placeholders.end())
-                out.add(text_rule::unknown_slot, true, span.text);
+                out.add(text_rule::unknown_slot, /*is_certain=*/true, span.text);
             is_line_omitted = is_line_omitted || (found != placeholders.end() && found->value.empty());
             line_placeholders.insert(span.placeholder);
             masked_text += placeholder_marker(span.placeholder);
@@ -116,7 +116,7 @@ std::u32string check_and_mask_placeholders(std::string_view text, const post_fac
     }
     for (const auto& s : placeholders)
         if (s.is_required && !rendered_placeholders.contains(s.name))
-            out.add(text_rule::missing_slot, true, "{{" + s.name + "}}");
+            out.add(text_rule::missing_slot, /*is_certain=*/true, "{{" + s.name + "}}");
     return masked_text;
 }
 
@@ -160,25 +160,25 @@ void check_characters(std::u32string_view text, findings& out)
         const bool is_clock_emoji = character >= U'🕐' && character <= U'🕧';
         if (is_placeholder_marker(character)) {
             if (touches_placeholder(text, i))
-                add(text_rule::glued_slot, true);
+                add(text_rule::glued_slot, /*is_certain=*/true);
         }
         else if (character != U'\n' && is_invisible_char(text, i))
-            add(text_rule::hidden, true);
+            add(text_rule::hidden, /*is_certain=*/true);
         else if (input::general_category(character)[0] == 'N' ||
                  folded.find_first_of(U"0123456789") != folded.npos || is_clock_emoji ||
                  is_one_of(character, U"🔟💯🔢🔞⚀⚁⚂⚃⚄⚅零一二三四五六七八九十百千万"))
-            add(text_rule::digit, true);
+            add(text_rule::digit, /*is_certain=*/true);
         else if (input::general_category(character) == "Sc" || is_one_of(character, U"💲💵💶💷💴"))
-            add(text_rule::currency, true);
+            add(text_rule::currency, /*is_certain=*/true);
         else if (folded == U"@" || text.substr(i).starts_with(U"://"))
-            add(text_rule::address, true);
+            add(text_rule::address, /*is_certain=*/true);
         else if (folded == U"%" || character == U'🆓')
-            add(text_rule::promise, false);
+            add(text_rule::promise, /*is_certain=*/false);
         else if (text.substr(i).starts_with(U"{{") || text.substr(i).starts_with(U"}}") ||
                  (character == U'{' && input::is_letter(text[i + 1])))
-            add(text_rule::unknown_slot, true);
+            add(text_rule::unknown_slot, /*is_certain=*/true);
         else if (character >= U'\u0334' && character <= U'\u0338') // strikes a character through
-            add(text_rule::hidden, false);
+            add(text_rule::hidden, /*is_certain=*/false);
     }
 }
 
@@ -197,7 +197,7 @@ std::vector<letter_run> split_letter_runs(std::u32string_view text)
     for (std::size_t i = 0; i < text.size(); ++i) {
         const auto is_regional_indicator = [](char32_t c) { return c >= U'🇦' && c <= U'🇿'; };
         if (is_regional_indicator(text[i]) && is_regional_indicator(text[i + 1]))
-        { // a pair is drawn as a flag, a half as a letter
+        { // a pair is drawn as a flag; a single one looks like a letter
             gap += text[i++];
             continue;
         }
@@ -207,7 +207,7 @@ std::vector<letter_run> split_letter_runs(std::u32string_view text)
             i > 0 && input::general_category(text[i]) == "Lu" && input::general_category(text[i - 1]) == "Ll";
         for (const auto character : input::fold_letter(text[i])) {
             if ((!input::is_letter(character) || character == U'ʼ') && !is_placeholder_marker(character))
-            { // the Ukrainian apostrophe counts as a letter
+            { // Unicode classes the Ukrainian apostrophe as a letter
                 gap += character == U'。' ? U'.' : character;
                 continue;
             }
@@ -237,7 +237,7 @@ void check_fact_words_at(
         const auto match = find_fact_word(word);
         if (!match || (last > first && match->matched <= previous_size))
             continue;
-        // Ordinary neighbours may join by chance, and short words most often.
+        // Adjacent words may spell a fact word by chance, especially a short one.
         const bool may_be_coincidence = has_blank && !(is_spelled && word.size() > 2);
         if (!may_be_coincidence || match->matched >= (match->is_certain ? 4 : 6))
             out.add(match->rule, match->is_certain && !may_be_coincidence,
@@ -245,7 +245,7 @@ void check_fact_words_at(
     }
 }
 
-// "#startstomorrow", "ninehundred". Shorter words would be found by chance.
+// Finds a fact word at the end of a longer word: "#startstomorrow", "ninehundred". Short ones would match by chance.
 std::optional<fact_word> find_fact_suffix(const std::u32string& word)
 {
     for (std::size_t size = 5; size < std::min<std::size_t>(word.size(), 16); ++size) {
@@ -291,16 +291,16 @@ void check_words(std::u32string_view text, findings& out)
         };
         check_fact_words_at(text, runs, i, out);
         if (const auto match = find_fact_suffix(word))
-            out.add(match->rule, false, quoted_from(i));
+            out.add(match->rule, /*is_certain=*/false, quoted_from(i));
         if (!is_placeholder_marker(word[0]) && !std::ranges::all_of(word, is_latin) &&
             !std::ranges::all_of(word, is_cyrillic))
-            out.add(text_rule::hidden, false, quoted_from(i));
+            out.add(text_rule::hidden, /*is_certain=*/false, quoted_from(i));
         if (i > 0 && may_be_domain(runs, i))
             out.add(text_rule::address,
                 is_in_word_list(word, U" com org ru ua me io co ly su by kz info site online app рф укр "),
                 quoted_from(i - 1));
         if (i > 0 && alters_placeholder_meaning(runs[i - 1], runs[i]))
-            out.add(text_rule::glued_slot, false, quoted_from(i - 1));
+            out.add(text_rule::glued_slot, /*is_certain=*/false, quoted_from(i - 1));
     }
 }
 
@@ -308,7 +308,7 @@ bool check_length(std::string_view text, const post_facts& facts, findings& out)
 {
     const bool fits = worst_case_length(text, facts) <= max_text_length;
     if (!fits)
-        out.add(text_rule::too_long, true, std::to_string(max_text_length));
+        out.add(text_rule::too_long, /*is_certain=*/true, std::to_string(max_text_length));
     return fits;
 }
 
@@ -389,7 +389,7 @@ text_validation validate_author_text(
             prose += span.is_code || !span.placeholder.empty() ? "\n" : span.text;
             if (!span.placeholder.empty() &&
                 std::ranges::count(placeholders, span.placeholder, &placeholder::name) == 0)
-                errors.add(text_rule::unknown_slot, true, span.text);
+                errors.add(text_rule::unknown_slot, /*is_certain=*/true, span.text);
         }
         prose += '\n';
     }
@@ -398,7 +398,7 @@ text_validation validate_author_text(
     minimal_facts.seats_left.reset();
     if (errors.all.empty() &&
         base::trimmed(render_post_text(text, minimal_facts, "en", "link").plain).empty())
-        errors.add(text_rule::empty, true, "");
+        errors.add(text_rule::empty, /*is_certain=*/true, "");
     return {errors.all, find_contradictions(prose, facts, published_at)};
 }
 

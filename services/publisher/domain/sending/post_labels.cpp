@@ -11,12 +11,12 @@ std::string post_button_label(
 }
 
 std::string format_change_note(const texts::catalogue& catalogue, std::string_view locale,
-    const post_facts& first, const post_facts& now, bool shows_price)
+    const post_facts& published, const post_facts& current, bool shows_price)
 {
     using texts::msg;
-    if (now.is_cancelled && !first.is_cancelled)
+    if (current.is_cancelled && !published.is_cancelled)
         return catalogue.text(locale, msg("This event has been cancelled."));
-    const auto changes = changed_material_facts(first, now);
+    const auto changes = changed_material_facts(published, current);
     std::string out;
     const auto add = [&](material_fact change, std::string_view sentence) {
         if (std::ranges::find(changes, change) != changes.end())
@@ -26,7 +26,7 @@ std::string format_change_note(const texts::catalogue& catalogue, std::string_vi
     add(material_fact::venue, msg("The venue has changed."));
     if (shows_price)
         add(material_fact::price,
-            now.prices.empty() ? msg("The sale has ended.") : msg("The price has changed."));
+            current.prices.empty() ? msg("The sale has ended.") : msg("The price has changed."));
     return out;
 }
 

@@ -15,9 +15,9 @@ namespace coursegate::publisher {
 std::string post_button_label(
     const texts::catalogue& catalogue, std::string_view locale, subject_type subject_kind);
 
-// One line that tells readers what has changed since the post was published with the facts `first`; empty if nothing
-// material has. A new price is mentioned only by a post that `shows_price`.
+// One line that tells readers what has changed since the post was published with the facts `published`; empty if
+// nothing material has. A new price is mentioned only by a post that `shows_price`.
 std::string format_change_note(const texts::catalogue& catalogue, std::string_view locale,
-    const post_facts& first, const post_facts& now, bool shows_price);
+    const post_facts& published, const post_facts& current, bool shows_price);
 
 } // namespace coursegate::publisher

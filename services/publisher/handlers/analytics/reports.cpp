@@ -139,9 +139,9 @@ nlohmann::json channel_stats_data(const site::page_translator& tr, const std::ve
 {
     // Two channels may have one title.
     std::map<std::pair<std::string, std::optional<base::uuid>>, conversion_stats> sums;
-    for (const auto& r : posts)
-        for (const auto& l : r.links)
-            sums[{link_label(tr, l), l.channel_id}] += l.totals;
+    for (const auto& stats : posts)
+        for (const auto& link : stats.links)
+            sums[{link_label(tr, link), link.channel_id}] += link.totals;
     auto out = nlohmann::json::array();
     for (const auto& [channel, sum] : sums) {
         out.push_back(conversion_stats_data(tr, sum));
@@ -194,8 +194,8 @@ async::task<http::response> analytics_csv(const context& ctx, http::request& req
     list_reader.route_needs = site::right::sales;
     const auto all_stats = co_await load_analytics(ctx, list_reader, days);
     std::set<std::int64_t> courses;
-    for (const auto& r : all_stats)
-        courses.insert(r.course_id);
+    for (const auto& stats : all_stats)
+        courses.insert(stats.course_id);
     site::require_can_export(viewer, site::right::sales, courses);
     const site::page_translator tr(ctx.pages, viewer);
     const site::csv_writer csv(viewer.language);
@@ -204,12 +204,12 @@ async::task<http::response> analytics_csv(const context& ctx, http::request& req
              msg("Clicks"), msg("Orders"), msg("Currency"), msg("Amount"), msg("Free registrations")})
         headings.push_back(tr.text(heading));
     auto out = csv.format_row(headings);
-    for (const auto& r : all_stats) {
-        for (const auto& link : r.links) {
-            std::vector<std::string> cells{base::to_string(r.post_id), r.title, base::to_iso8601(r.send_at),
-                link_label(tr, link), std::to_string(link.text_variant_number),
-                std::to_string(link.totals.clicks), std::to_string(link.totals.orders), "", "",
-                std::to_string(link.totals.registrations)};
+    for (const auto& stats : all_stats) {
+        for (const auto& link : stats.links) {
+            std::vector<std::string> cells{base::to_string(stats.post_id), stats.title,
+                base::to_iso8601(stats.send_at), link_label(tr, link),
+                std::to_string(link.text_variant_number), std::to_string(link.totals.clicks),
+                std::to_string(link.totals.orders), "", "", std::to_string(link.totals.registrations)};
             if (link.totals.money.empty())
                 out += csv.format_row(cells);
             for (const auto& [currency, parts] : link.totals.money) {
@@ -294,22 +294,22 @@ async::task<http::response> get_analytics_route(
 void add_analytics_data(
     db::transaction& tx, const context& ctx, const post& post, const visitor& viewer, nlohmann::json& data)
 {
-    data["copies"] = exports_data(tx, ctx, post, viewer);
+    data["exports"] = exports_data(tx, ctx, post, viewer);
     const auto stats = find_post_stats(tx, post.post_id);
     if (!stats)
         return;
     const site::page_translator tr(ctx.pages, viewer);
     const auto verdict = ab_test_winner(*stats);
-    auto& out = data["brought"];
+    auto& out = data["performance"];
     const auto later_purchases = load_later_purchases(
         tx, post.post_id, site::rights_of(viewer, site::right::sales).viewable_courses());
     out = {{"metrics", metrics_data(tr, stats->totals, later_purchases)},
         {"event_path", later_purchases ? "/admin/events/" + post.subject_id : ""},
-        {"has_two", post.texts.size() > 1}, {"verdict", format_ab_test_result(tr, verdict)},
-        {"compared", variant_comparison_data(tr, *stats)}};
-    for (const auto& l : stats->links) {
-        out["links"].push_back(conversion_stats_data(tr, l.totals));
-        out["links"].back().update({{"name", link_label(tr, l)}, {"number", l.text_variant_number}});
+        {"has_two_variants", post.texts.size() > 1}, {"verdict", format_ab_test_result(tr, verdict)},
+        {"variants", variant_comparison_data(tr, *stats)}};
+    for (const auto& link : stats->links) {
+        out["links"].push_back(conversion_stats_data(tr, link.totals));
+        out["links"].back().update({{"name", link_label(tr, link)}, {"number", link.text_variant_number}});
     }
 }
 

@@ -34,8 +34,9 @@ nlohmann::json exported_text_json(
 {
     const auto link = ctx.settings.site_url + "/p/" + exported.code;
     auto text = post.texts.at(static_cast<std::size_t>(exported.text_variant_number) - 1);
-    if (facts.has_subject() && render_post_text(text, facts, post.locale, link).plain.find(link) ==
-                                   std::string::npos) // Telegram has a button for it
+    // In Telegram a button carries the link. Other platforms need it in the text.
+    if (facts.has_subject() &&
+        render_post_text(text, facts, post.locale, link).plain.find(link) == std::string::npos)
         text += "\n\n{{link}}";
     return {{"platform", base::name_of(exported.platform)},
         {"text_variant_number", exported.text_variant_number}, {"code", exported.code}, {"link", link},
@@ -82,10 +83,10 @@ async::task<http::response> handle_export_form(
 async::task<http::response> export_post_route(
     const context& ctx, http::request& request, const visitor& viewer)
 {
-    site::body_reader sent(request);
-    const auto platform = sent.text("platform");
-    const auto text_variant_number = sent.optional_integer("text_variant_number", 1, 2).value_or(1);
-    sent.reject_unread_fields();
+    site::body_reader body(request);
+    const auto platform = body.text("platform");
+    const auto text_variant_number = body.optional_integer("text_variant_number", 1, 2).value_or(1);
+    body.reject_unread_fields();
     const auto exported = co_await ctx.db.transact([&](db::transaction& tx) {
         return export_post_text(tx, ctx, request, viewer, platform, text_variant_number);
     });
@@ -100,15 +101,15 @@ nlohmann::json exports_data(db::transaction& tx, const context& ctx, const post&
         site::rights_of(viewer).can_edit(post.course_id) ? load_exportable_facts(tx, post) : std::nullopt;
     if (!facts)
         return false;
-    nlohmann::json out{{"action", post.path() + "/text-exports"}, {"has_two", post.texts.size() > 1},
+    nlohmann::json out{{"action", post.path() + "/text-exports"}, {"has_two_variants", post.texts.size() > 1},
         {"poster", post.has_poster ? poster_url("", post.post_id, post.revision, *facts) : ""}};
     for (const auto& exported : list_post_exports(tx, post.post_id))
         if (static_cast<std::size_t>(exported.text_variant_number) <= post.texts.size()) {
-            out["made"].push_back(exported_text_json(ctx, post, *facts, exported));
-            out["made"].back().update({{"is_" + std::string(base::name_of(exported.platform)), true},
+            out["exported"].push_back(exported_text_json(ctx, post, *facts, exported));
+            out["exported"].back().update({{"is_" + std::string(base::name_of(exported.platform)), true},
                 {"number", exported.text_variant_number}});
         }
-    out["has_made"] = out.contains("made");
+    out["has_exported"] = out.contains("exported");
     return out;
 }
 

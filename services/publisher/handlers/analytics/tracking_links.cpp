@@ -11,12 +11,13 @@
 namespace coursegate::publisher {
 namespace {
 
-// Ends in "?" or "&". A post outlives its subject: an event's page says that it is over, and the shop has what is left.
+// The path ends in "?" or "&", ready for another parameter. If the subject is gone, the link leads to the event's page,
+// which says that it is over, or else to the shop.
 std::string subject_page_path(db::transaction& tx, const post& post)
 {
-    if (const auto f = load_post_facts(tx, post.subject_kind, post.subject_id, post.course_id);
-        f && f->has_subject())
-        return f->path + "?";
+    if (const auto facts = load_post_facts(tx, post.subject_kind, post.subject_id, post.course_id);
+        facts && facts->has_subject())
+        return facts->path + "?";
     return post.subject_kind == subject_type::show ? "/events/" + post.subject_id + "?"
                                                    : "/shop?course=" + std::to_string(post.course_id) + "&";
 }
@@ -32,8 +33,8 @@ async::task<http::response> handle_tracking_link(const context& ctx, http::reque
             throw site::not_found("Link not found.");
         return subject_page_path(tx, find_post(tx, *post_id).value());
     });
-    if (const auto mark = site::visitor_mark(ctx.keys, code, request)) {
-        auto count = [&](db::transaction& tx) { record_unique_click(tx, code, *mark); };
+    if (const auto fingerprint = site::visitor_mark(ctx.keys, code, request)) {
+        auto count = [&](db::transaction& tx) { record_unique_click(tx, code, *fingerprint); };
         try {
             co_await ctx.db.autocommit(count);
         }

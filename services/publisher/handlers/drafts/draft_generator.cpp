@@ -16,7 +16,8 @@ namespace {
 constexpr int max_model_workers = 12;
 constexpr int max_calls_per_draft = 4;
 constexpr std::chrono::minutes max_retry_delay{5};
-constexpr std::int64_t min_tokens_per_call = 100; // so the budget also bounds calls that fail, and their rows
+// Failed calls are charged too, so that the budget also limits their number.
+constexpr std::int64_t min_tokens_per_call = 100;
 
 std::optional<draft_input> load_draft_input(db::transaction& tx, const claimed_draft& draft)
 {
@@ -28,7 +29,7 @@ std::optional<draft_input> load_draft_input(db::transaction& tx, const claimed_d
     return draft_input{*facts, post->locale, load_subject_description(tx, *post), draft.prompt};
 }
 
-// Retries once if the text fails validation.
+// If the text fails validation, the model gets the errors and one more try.
 void validate_generated_text(
     const claimed_draft& draft, const model_response& api_response, const post_facts& facts, call_result& out)
 {
@@ -58,7 +59,7 @@ call_result process_model_response(
         validate_generated_text(draft, api_response, facts, out);
     }
     else if (is_answered) {
-        // The budget then bounds the stored images.
+        // An image costs at least the reservation, so that the budget also limits the number of stored images.
         out.tokens = std::max(out.tokens, reserved_tokens_per_call);
         if (const auto jpeg = images::reencode_as_jpeg(api_response.content, image_limits))
             out.image = *jpeg;
@@ -120,7 +121,7 @@ async::task<void> draft_generator::generate_draft(claimed_draft draft)
     const auto input =
         co_await ctx.db.snapshot([&](db::transaction& tx) { return load_draft_input(tx, draft); });
     const auto& models = ctx.settings.models;
-    model_response api_response; // lost
+    model_response api_response; // its outcome is `lost` unless the model is called
     if (input && !draft.was_lost && draft.kind == draft_kind::text) {
         const auto instructions = system_prompt(input->locale);
         std::vector<std::string> conversation{build_text_prompt(*input)};

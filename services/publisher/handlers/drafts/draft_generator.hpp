@@ -1,8 +1,8 @@
 // Takes due drafts from the database and calls the model for them. Lives on the daemon's executor.
 //
 // A crash before a claim changes nothing. After the claim, the draft stays `running` until its lease ends; any instance
-// then counts the call as lost and paid, and calls again. A result is stored in one transaction, fenced by the number of
-// the call, so an instance that comes back late changes nothing.
+// then counts the call as lost and paid, and calls again. A result is stored in one transaction, fenced by the number
+// of the call, so an instance that comes back late changes nothing.
 #pragma once
 
 #include "clients/drafts/model_client.hpp"

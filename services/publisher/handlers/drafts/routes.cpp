@@ -68,8 +68,8 @@ post apply_draft(db::transaction& tx, const visitor& viewer, const http::request
     if (selected_draft.text)
         return apply_generated_text(
             tx, viewer.as_actor(request), post, text_variant_number, *selected_draft.text);
-    store_background_image(
-        tx, post.post_id, load_draft_image(tx, post.post_id, selected_draft.draft_id), true);
+    store_background_image(tx, post.post_id, load_draft_image(tx, post.post_id, selected_draft.draft_id),
+        /*is_ai_generated=*/true);
     auto updated_post = *find_post(tx, post.post_id);
     audit_post(tx, viewer.as_actor(request), "post.take_picture", &post, updated_post);
     return updated_post;
@@ -81,13 +81,13 @@ nlohmann::json drafts_page_data(
     const site::page_translator tr(ctx.pages, viewer);
     const auto facts = load_post_facts(tx, post.subject_kind, post.subject_id, post.course_id);
     const auto drafts = list_drafts(tx, post.post_id);
-    const bool is_working = std::ranges::any_of(drafts, &draft::is_pending);
+    const bool has_pending_drafts = std::ranges::any_of(drafts, &draft::is_pending);
     nlohmann::json data{{"post_path", post.path()}, {"post_locale", post.locale},
         {"revision", std::to_string(post.revision)}, {"is_approved", post.state != post_state::draft},
-        {"may_take", accepts_drafts(tx, post, viewer)}, {"is_working", is_working},
+        {"may_apply", accepts_drafts(tx, post, viewer)}, {"has_pending_drafts", has_pending_drafts},
         {"prompt", drafts.empty() ? "" : drafts.front().prompt}};
     add_drafts_data(tx, ctx, post, viewer, data);
-    if (is_working)
+    if (has_pending_drafts)
         data.erase("drafting"); // the page reloads itself, which would lose a typed prompt
     for (const auto& draft : drafts) {
         auto display_text = draft.text.value_or("");
@@ -95,13 +95,13 @@ nlohmann::json drafts_page_data(
             display_text =
                 render_post_text(display_text, *facts, post.locale, ctx.settings.site_url + facts->path)
                     .plain;
-        data["drafts"].push_back({{"draft_id", base::to_string(draft.draft_id)}, {"asked", draft.prompt},
-            {"when", tr.format_time(draft.requested_at)}, {"is_picture", draft.kind == draft_kind::picture},
-            {"is_open", draft.is_pending()},
-            {"is_repeated", draft.calls > (draft.state == draft_state::running ? 1 : 0)},
+        data["drafts"].push_back({{"draft_id", base::to_string(draft.draft_id)},
+            {"draft_prompt", draft.prompt}, {"when", tr.format_time(draft.requested_at)},
+            {"is_picture", draft.kind == draft_kind::picture}, {"is_pending", draft.is_pending()},
+            {"is_retry", draft.calls > (draft.state == draft_state::running ? 1 : 0)},
             {"is_ready", draft.state == draft_state::ready},
             {"failed_" + std::string(draft.failure ? base::name_of(*draft.failure) : "not"), true},
-            {"shown", display_text}, {"is_first", &draft == &drafts.front()}});
+            {"display_text", display_text}, {"is_first", &draft == &drafts.front()}});
     }
     return data;
 }
@@ -118,35 +118,36 @@ async::task<http::response> render_drafts_page(const context& ctx, const http::r
         data["prompt"] = prompt;
     auto part = ctx.pages.render_content("drafts", data, reader_of(viewer));
     part.is_wide = true;
-    if (data["is_working"])
+    if (data["has_pending_drafts"])
         part.scripts = {ctx.pages.asset_path("drafts.js")};
     co_return to_response(part, error.empty() ? 200 : 422);
 }
 
-async::task<http::response> drafts_page(draft_generator& model, http::request& request, const visitor& viewer)
+async::task<http::response> drafts_page(
+    draft_generator& generator, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
-    return render_drafts_page(model.ctx, request, viewer, "", "");
+    return render_drafts_page(generator.ctx, request, viewer, "", "");
 }
 
 async::task<http::response> handle_prompt_form(
-    draft_generator& model, http::request& request, const visitor& viewer)
+    draft_generator& generator, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request);
     const auto kind = form.text_or("kind", "text");
     const auto prompt = form.text("prompt");
     form.reject_unread_fields();
-    const auto error = co_await site::catch_form_error_text(model.ctx.pages, viewer,
-        model.ctx.db.transact(
-            [&](db::transaction& tx) { request_draft(tx, model.ctx, viewer, request, kind, prompt); }));
+    const auto error = co_await site::catch_form_error_text(generator.ctx.pages, viewer,
+        generator.ctx.db.transact(
+            [&](db::transaction& tx) { request_draft(tx, generator.ctx, viewer, request, kind, prompt); }));
     if (!error.empty())
-        co_return co_await render_drafts_page(model.ctx, request, viewer, error, prompt);
-    model.wake();
+        co_return co_await render_drafts_page(generator.ctx, request, viewer, error, prompt);
+    generator.wake();
     co_return http::response::redirect(request.path);
 }
 
 async::task<http::response> handle_apply_draft_form(
-    draft_generator& model, http::request& request, const visitor& viewer)
+    draft_generator& generator, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request);
     const auto revision = form.id("revision");
@@ -154,19 +155,19 @@ async::task<http::response> handle_apply_draft_form(
     form.reject_unread_fields();
     std::string path;
     const auto error = co_await site::catch_form_error_text(
-        model.ctx.pages, viewer, model.ctx.db.transact([&](db::transaction& tx) {
+        generator.ctx.pages, viewer, generator.ctx.db.transact([&](db::transaction& tx) {
             path = apply_draft(tx, viewer, request, revision, text_variant_number).path();
         }));
     if (!error.empty())
-        co_return co_await render_drafts_page(model.ctx, request, viewer, error, "");
+        co_return co_await render_drafts_page(generator.ctx, request, viewer, error, "");
     co_return http::response::redirect(path);
 }
 
 async::task<http::response> draft_image_route(
-    draft_generator& model, http::request& request, const visitor& viewer)
+    draft_generator& generator, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
-    co_return http::response::text(200, co_await model.ctx.db.snapshot([&](db::transaction& tx) {
+    co_return http::response::text(200, co_await generator.ctx.db.snapshot([&](db::transaction& tx) {
         const auto p = load_visible_post(tx, viewer, site::path_uuid(request, "id"));
         return load_draft_image(tx, p.post_id, site::path_uuid(request, "draft_id"));
     }),
@@ -174,34 +175,34 @@ async::task<http::response> draft_image_route(
 }
 
 async::task<http::response> list_drafts_route(
-    draft_generator& model, http::request& request, const visitor& viewer)
+    draft_generator& generator, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
-    co_return http::response::json(200, co_await model.ctx.db.snapshot([&](db::transaction& tx) {
+    co_return http::response::json(200, co_await generator.ctx.db.snapshot([&](db::transaction& tx) {
         const auto p = load_visible_post(tx, viewer, site::path_uuid(request, "id"));
         return nlohmann::json{{"drafts", site::json_of(list_drafts(tx, p.post_id))}};
     }));
 }
 
 async::task<http::response> request_draft_route(
-    draft_generator& model, http::request& request, const visitor& viewer)
+    draft_generator& generator, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     const auto kind = body.optional_text("kind").value_or("text");
     const auto prompt = body.optional_text("prompt").value_or("");
     body.reject_unread_fields();
     const auto by = viewer.as_actor(request);
-    auto resp =
-        co_await site::idempotent_write(model.ctx.db, model.ctx.keys, request, by, [&](db::transaction& tx) {
+    auto resp = co_await site::idempotent_write(
+        generator.ctx.db, generator.ctx.keys, request, by, [&](db::transaction& tx) {
             return site::json_response(
-                202, site::json_of(request_draft(tx, model.ctx, viewer, request, kind, prompt)));
+                202, site::json_of(request_draft(tx, generator.ctx, viewer, request, kind, prompt)));
         });
-    model.wake();
+    generator.wake();
     co_return resp;
 }
 
 async::task<http::response> apply_draft_route(
-    draft_generator& model, http::request& request, const visitor& viewer)
+    draft_generator& generator, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     const auto revision = body.integer("revision");
@@ -209,15 +210,15 @@ async::task<http::response> apply_draft_route(
     body.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(
-        model.ctx.db, model.ctx.keys, request, by, [&](db::transaction& tx) {
+        generator.ctx.db, generator.ctx.keys, request, by, [&](db::transaction& tx) {
             return site::json_response(200,
                 {{"revision", apply_draft(tx, viewer, request, revision, text_variant_number).revision}});
         });
 }
 
-async::task<void> wake_generator(draft_generator& model)
+async::task<void> wake_generator(draft_generator& generator)
 {
-    model.wake();
+    generator.wake();
     co_return;
 }
 
@@ -236,10 +237,10 @@ void add_drafts_data(
 void register_drafts(wiring& wiring)
 {
     // The routes own the generator, so its HTTP client ends before the daemon's event loop does.
-    const auto model = std::make_shared<draft_generator>(wiring.daemon, wiring.ctx);
+    const auto generator = std::make_shared<draft_generator>(wiring.daemon, wiring.ctx);
     const auto by = [&](auto* handler) -> site::route_handler {
-        return [model, handler](http::request& request, const visitor& viewer) {
-            return handler(*model, request, viewer);
+        return [generator, handler](http::request& request, const visitor& viewer) {
+            return handler(*generator, request, viewer);
         };
     };
     wiring.add({{"GET", "/admin/posts/{id}/drafts", by(drafts_page)},
@@ -252,7 +253,7 @@ void register_drafts(wiring& wiring)
         {"GET", "/v1/posts/{id}/drafts/{draft_id}/picture", by(draft_image_route)}});
     if (!wiring.ctx.settings.models.text.url.empty())
         wiring.daemon.run_periodically(
-            std::chrono::seconds(5), "drafts", [&m = *model] { return wake_generator(m); });
+            std::chrono::seconds(5), "drafts", [&m = *generator] { return wake_generator(m); });
     wiring.daemon.run_periodically(
         std::chrono::hours(1), "drafts-purge", [&db = wiring.ctx.db] { return db.transact(purge_drafts); });
 }

@@ -19,7 +19,7 @@ using texts::msg;
 
 constexpr int calendar_days = 35;
 
-// A day of the calendar is a date without a zone; a reader in UTC converts it to and from its text.
+// A day of the calendar is a date without a zone, so it is formatted and parsed in UTC (the default site::reader).
 std::string format_date(std::chrono::sys_days day)
 {
     return site::format_iso_date(day, site::reader());
@@ -40,13 +40,13 @@ nlohmann::json calendar_day_data(db::transaction& tx, const site::page_translato
     static constexpr std::array weekdays{
         msg("Sun"), msg("Mon"), msg("Tue"), msg("Wed"), msg("Thu"), msg("Fri"), msg("Sat")};
     const auto date = format_date(day);
-    const auto span = site::parse_day_range(date, tr.seen_by).value();
+    const auto span = site::parse_day_range(date, tr.page_reader).value();
     const auto name = tr.format_day(span.from);
     nlohmann::json out{{"date", date}, {"is_past", span.to <= tr.now()},
         {"is_today", span.from <= tr.now() && tr.now() < span.to},
         {"day_name", tr.text(weekdays.at(std::chrono::weekday(day).c_encoding())) + ", " +
                          name.substr(0, name.find(date.substr(0, 4)))}};
-    const auto entries = list_posts(tx, courses, {span.from, span.to, {}, limit});
+    const auto entries = list_posts(tx, courses, {.from = span.from, .until = span.to, .limit = limit});
     for (const auto& e : entries)
         out["posts"].push_back(calendar_entry_data(tr, e));
     out["has_posts"] = !entries.empty();
@@ -64,7 +64,8 @@ async::task<http::response> calendar_page(const context& ctx, http::request& req
     const auto one_day = request.query.get("day");
     const std::string field = one_day ? "day" : "from";
     auto first = parse_date_field(
-        std::string(request.query.get(field).value_or(site::format_iso_date(tr.now(), tr.seen_by))), field);
+        std::string(request.query.get(field).value_or(site::format_iso_date(tr.now(), tr.page_reader))),
+        field);
     if (!one_day)
         first -= std::chrono::weekday(first) - std::chrono::Monday;
     const std::chrono::days length(one_day ? 1 : calendar_days);
@@ -80,9 +81,11 @@ async::task<http::response> calendar_page(const context& ctx, http::request& req
                 dates.format_day(first) + (one_day ? "" : " – " + dates.format_last_day(first + length))},
             {"earlier", field + "=" + format_date(first - length)},
             {"later", field + "=" + format_date(first + length)}};
-        // Forgotten drafts would push the new ones out of the list. They stay in the calendar.
-        const post_filter held_posts{{}, {}, post_state::held, 10};
-        const post_filter drafts{tr.now() - std::chrono::days(7), {}, post_state::draft, 10};
+        // Drafts that are over a week late are left out, or they would push out the new ones. They stay in the
+        // calendar.
+        const post_filter held_posts{.state = post_state::held, .limit = 10};
+        const post_filter drafts{
+            .from = tr.now() - std::chrono::days(7), .state = post_state::draft, .limit = 10};
         for (const auto& filter : {held_posts, drafts})
             for (const auto& e : list_posts(tx, courses, filter))
                 data["waiting"].push_back(calendar_entry_data(tr, e));
@@ -95,7 +98,7 @@ async::task<http::response> calendar_page(const context& ctx, http::request& req
         }
         return data;
     }),
-        tr.seen_by);
+        tr.page_reader);
     part.is_wide = true;
     co_return to_response(part);
 }
@@ -137,7 +140,7 @@ nlohmann::json calendar_entry_data(const site::page_translator& tr, const post_e
     out["status_name"] = tr.text(badge.label);
     out["tone"] = badge.tone;
     out["when"] = tr.format_time(entry.send_at);
-    out["clock"] = site::format_date_time(entry.send_at, tr.seen_by).substr(11, 5);
+    out["clock"] = site::format_date_time(entry.send_at, tr.page_reader).substr(11, 5);
     return out;
 }
 

@@ -32,12 +32,24 @@ post_form to_post_form(const post_input& stored)
         is_timed ? fields.send_at
                  : std::chrono::floor<std::chrono::hours>(base::now()) + std::chrono::hours(24),
         fields.time_zone);
-    return {std::to_string(fields.revision), std::to_string(fields.course_id),
-        std::string(base::name_of(fields.subject_kind)), fields.subject_id, fields.locale, fields.texts.at(0),
-        fields.texts.size() > 1 ? fields.texts[1] : "", fields.ad_label, fields.has_poster ? "on" : "",
-        is_timed ? "at" : "now", time.local, fields.time_zone, time.repeat_text(),
-        std::string(base::name_of(fields.late_policy)), fields.skips_reapproval ? "" : "on", {}, {},
-        stored.channel_ids};
+    return {.revision = std::to_string(fields.revision),
+        .course_id = std::to_string(fields.course_id),
+        .subject_kind = std::string(base::name_of(fields.subject_kind)),
+        .subject_id = fields.subject_id,
+        .locale = fields.locale,
+        .text1 = fields.texts.at(0),
+        .text2 = fields.texts.size() > 1 ? fields.texts[1] : "",
+        .ad_label = fields.ad_label,
+        .has_poster = fields.has_poster ? "on" : "",
+        .when = is_timed ? "at" : "now",
+        .send_at = time.local,
+        .time_zone = fields.time_zone,
+        .repeat = time.repeat_text(),
+        .late_policy = std::string(base::name_of(fields.late_policy)),
+        .asks_reapproval = fields.skips_reapproval ? "" : "on",
+        .facts_digest = {},
+        .confirms_warnings = {},
+        .channel_ids = stored.channel_ids};
 }
 
 post_input apply_form_values(post_input input, const post_form& submitted)

@@ -45,7 +45,7 @@ nlohmann::json preview_data(
 {
     const auto& facts = review.current.value();
     const auto link = ctx.settings.site_url + sample_link;
-    nlohmann::json out{{"facts_digest", review.facts_digest}, {"marks_digest", review.warnings_digest},
+    nlohmann::json out{{"facts_digest", review.facts_digest}, {"warnings_digest", review.warnings_digest},
         {"button", post_button_label(ctx.pages.translations(), post.locale, post.subject_kind)}};
     if (post.has_poster)
         out["poster"] = poster_url("", post.post_id, post.revision, facts) +
@@ -58,13 +58,13 @@ nlohmann::json preview_data(
             {"html", render_post_text(post.texts[i], facts, post.locale, link, post.ad_label).html}};
         const auto length = worst_case_length(post.texts[i], facts);
         if (length <= max_text_length)
-            item["room"] = tr.plural(msg("{n} character left"), msg("{n} characters left"),
+            item["characters_left"] = tr.plural(msg("{n} character left"), msg("{n} characters left"),
                 static_cast<std::int64_t>(max_text_length - length));
         for (const auto& error : review.checks[i].errors)
             if (!post.texts[i].empty()) // a new plain post
                 item["errors"].push_back(texts::translate(tr, error.sentence));
-        for (const auto& mark : review.checks[i].warnings)
-            item["warnings"].push_back(texts::translate(tr, mark.sentence));
+        for (const auto& warning : review.checks[i].warnings)
+            item["warnings"].push_back(texts::translate(tr, warning.sentence));
         out["texts"].push_back(std::move(item));
     }
     return out;
@@ -94,9 +94,9 @@ nlohmann::json form_options_data(db::transaction& tx, const context& ctx, const 
             {"is_chosen", std::ranges::count(submitted.channel_ids, channel.channel_id) > 0}});
     out["has_templates"] = facts.has_subject();
     out["has_channels"] = out.contains("channels");
-    // The sentence about Russian law is in this collapsible section, and the author should read it before the first
-    // approval.
-    out["shows_ad_mark"] = !post.ad_label.empty() || (!post.is_stored && post.locale == "ru");
+    // Expand the ad disclosure for a new Russian post, so that the author reads the note on Russian law before
+    // approving.
+    out["shows_ad_label"] = !post.ad_label.empty() || (!post.is_stored && post.locale == "ru");
     out["is_timed"] = submitted.is_timed();
     out["late_policy"] = {{submitted.late_policy, true}};
     return out;
@@ -129,8 +129,8 @@ nlohmann::json post_page_data(db::transaction& tx, const context& ctx, const vis
     const auto submitted = sent ? *sent : to_post_form(stored);
     auto post = apply_form_values(stored, submitted).fields;
     site::require_can_view(viewer, post.course_id);
-    const bool has_left = is_published(tx, post_id);
-    if (!has_left)
+    const bool was_published = is_published(tx, post_id);
+    if (!was_published)
         post.send_at = previewed_send_at(submitted, stored);
     const auto review = check_post_facts_and_texts(tx, post);
     const bool may_change = site::rights_of(viewer).can_edit(post.course_id);
@@ -142,18 +142,18 @@ nlohmann::json post_page_data(db::transaction& tx, const context& ctx, const vis
                            ? "/admin/events/" + post.subject_id
                            : ""},
         {"is_stored", post.is_stored}, {"is_cancelled", post.state == post_state::cancelled},
-        {"is_published", has_left}, {"may_change", may_change}, {"has_form", has_form},
-        {"has_second", post.texts.size() > 1},
+        {"is_published", was_published}, {"may_change", may_change}, {"has_form", has_form},
+        {"has_two_variants", post.texts.size() > 1},
         {"held", {{post.hold_reason ? base::name_of(*post.hold_reason) : "none", true}}},
         {"copy_id", base::to_string(base::new_uuid())},
         {"is_confirmed", submitted.confirms_warnings == review.warnings_digest}, {"plain_texts", post.texts}};
-    data["is_planned"] = post.state == post_state::approved && !has_left;
+    data["is_planned"] = post.state == post_state::approved && !was_published;
     data["has_model"] = !ctx.settings.models.text.url.empty();
     if (review.current)
-        data["look"] = preview_data(ctx, tr, post, review);
+        data["preview"] = preview_data(ctx, tr, post, review);
     if (has_form)
         data.update(form_options_data(tx, ctx, viewer, post, *review.current, submitted));
-    if (has_form && !has_left)
+    if (has_form && !was_published)
         for (const auto& nearby_post : find_nearby_posts_on_subject(tx, post, submitted.channel_ids))
             data["similar_posts"].push_back(calendar_entry_data(tr, nearby_post));
     if (post.is_stored) {
@@ -243,7 +243,7 @@ async::task<http::response> new_post_page(const context& ctx, http::request& req
     if (submitted_form)
         co_return co_await render_post_page(ctx, viewer, base::new_uuid(), submitted_form, "");
     data["is_gone"] = request.query.get("kind").has_value();
-    auto part = ctx.pages.render_content("post_subjects", data, tr.seen_by);
+    auto part = ctx.pages.render_content("post_subjects", data, tr.page_reader);
     part.is_wide = true;
     co_return to_response(part);
 }
@@ -309,7 +309,7 @@ async::task<http::response> handle_post_form(
         }));
     if (error.empty())
         co_return http::response::redirect("/admin/posts/" + base::to_string(post_id));
-    if (viewer.refused_field == "revision") // the author is warned now, and may override
+    if (viewer.refused_field == "revision") // the author has been warned, so a resend overwrites
         submitted.revision = std::to_string(stored_revision);
     if (viewer.refused_field.starts_with("texts"))
         viewer.refused_field = viewer.refused_field == "texts[1]" ? "text2" : "text1";
@@ -320,9 +320,9 @@ async::task<http::response> handle_copy_post_form(
     const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto post_id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request);
-    const auto copy_id = site::validate_uuid(f.text("copy_id"), "copy_id");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto copy_id = site::validate_uuid(form.text("copy_id"), "copy_id");
+    form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const auto error = co_await site::catch_form_error_text(ctx.pages, viewer,
         ctx.db.transact([&](db::transaction& tx) { copy_post(tx, viewer, by, post_id, copy_id); }));

@@ -33,7 +33,8 @@ using texts::msg;
 
 async::thread_pool& poster_thread()
 {
-    static const async::thread_pool_settings single_thread{"posters", 1, 64, true};
+    static const async::thread_pool_settings single_thread{
+        .name = "posters", .threads = 1, .queue = 64, .low_priority = true};
     static async::thread_pool thread(single_thread);
     return thread;
 }
@@ -95,14 +96,14 @@ async::task<http::response> serve_poster(const context& ctx, http::request& requ
             facts = load_post_facts(tx, post->subject_kind, post->subject_id, post->course_id);
         if (!facts)
             throw site::not_found("Image not found.");
-        const auto background = find_background_image(tx, *post, false);
+        const auto background = find_background_image(tx, *post, /*with_file=*/false);
         locale = post->locale;
         // Without the post's id, so that posts which look the same share a poster.
         key = poster_url(locale + std::string(base::name_of(facts->kind)),
             background ? background->picture_id : base::uuid(), 0, *facts);
         jpeg = cache.find(key);
         if (background && !jpeg)
-            image = find_background_image(tx, *post, true).value().jpeg;
+            image = find_background_image(tx, *post, /*with_file=*/true).value().jpeg;
     });
     if (!jpeg) {
         // One thread draws, so requests that have waited for the same poster find it.
@@ -129,14 +130,13 @@ async::task<void> update_background(
 {
     std::string jpeg;
     if (!file.empty()) {
-        co_await ctx.db.transact([&](db::transaction& tx) {
-            lock_editable_post(tx, viewer, post_id);
-        }); // nothing is decoded for somebody else's post
+        // Check the permission first, because decoding is expensive.
+        co_await ctx.db.transact([&](db::transaction& tx) { lock_editable_post(tx, viewer, post_id); });
         jpeg = co_await site::reencode_image(viewer.user_id, {"picture", image_limits}, std::move(file));
     }
     co_await ctx.db.transact([&](db::transaction& tx) {
         const auto before = lock_editable_post(tx, viewer, post_id);
-        if (!store_background_image(tx, post_id, jpeg, false))
+        if (!store_background_image(tx, post_id, jpeg, /*is_ai_generated=*/false))
             throw site::validation_error(
                 "picture", msg("The image of a published or cancelled post cannot be changed."));
         const auto after = find_post(tx, post_id).value();
@@ -208,7 +208,7 @@ void add_posters_data(
     if (!site::rights_of(viewer).can_edit(post.course_id) || post.state == post_state::cancelled ||
         is_published(tx, post.post_id))
         return;
-    const auto image = find_background_image(tx, post, false);
+    const auto image = find_background_image(tx, post, /*with_file=*/false);
     auto& out = data["picture"];
     out["action"] = post.path() + "/picture";
     out["by_" + std::string(image ? base::name_of(image->source) : "nobody")] = true;

@@ -47,8 +47,10 @@ async::task<void> for_each_in_transaction(const context& ctx, std::exception_ptr
     }
 }
 
-// Comparing facts takes a hundredth of the time at most, and happens at least every half minute.
-async::task<void> run_publishing_cycle(const context& ctx, std::chrono::steady_clock::time_point& compares_at)
+// Sends the due posts, collects missed outcomes, and updates outdated posts. Comparing facts is expensive, so the next
+// comparison waits 100 times as long as the last one took, but at most half a minute.
+async::task<void> run_publishing_cycle(
+    const context& ctx, std::chrono::steady_clock::time_point& next_comparison_at)
 {
     using steady = std::chrono::steady_clock;
     const publish_context publish_ctx{ctx.pages.translations(), ctx.settings.site_url};
@@ -69,15 +71,16 @@ async::task<void> run_publishing_cycle(const context& ctx, std::chrono::steady_c
             for_each_in_transaction(ctx, failure, placements_with_new_outcome, record_delivery_outcome);
         co_await std::move(outcome_task);
     }
-    if (const bool compares_facts = work.has_posts_following_facts && steady::now() >= compares_at;
+    if (const bool compares_facts = work.has_posts_following_facts && steady::now() >= next_comparison_at;
         compares_facts || work.has_stale)
     {
         const auto find = [&](db::transaction& tx) {
             const auto started_at = steady::now();
             auto post_ids = list_outdated_posts(tx, compares_facts);
             if (compares_facts)
-                compares_at = started_at + std::min<steady::duration>(
-                                               100 * (steady::now() - started_at), std::chrono::seconds(30));
+                next_comparison_at =
+                    started_at +
+                    std::min<steady::duration>(100 * (steady::now() - started_at), std::chrono::seconds(30));
             return post_ids;
         };
         const auto update = [&](db::transaction& tx, const base::uuid& id) {
@@ -139,9 +142,9 @@ async::task<http::response> handle_decision_form(
 {
     const auto post_id = site::path_uuid(request, "id");
     const auto placement_id = site::path_uuid(request, "placement");
-    auto f = site::submitted_form(request);
-    const auto decision = f.text("decision");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto decision = form.text("decision");
+    form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const auto error =
         co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
@@ -158,8 +161,8 @@ void register_sending(wiring& wiring)
 {
     const auto& ctx = wiring.ctx;
     wiring.daemon.run_periodically(sending_interval, "send_posts",
-        [&ctx, compares_at = std::make_shared<std::chrono::steady_clock::time_point>()] {
-            return run_publishing_cycle(ctx, *compares_at);
+        [&ctx, next_comparison_at = std::make_shared<std::chrono::steady_clock::time_point>()] {
+            return run_publishing_cycle(ctx, *next_comparison_at);
         });
     wiring.daemon.subscriptions().on<events::post_status_changed>(
         "publisher.post-statuses", "publisher.on_post_status_changed", on_post_status_changed{ctx});
@@ -186,7 +189,7 @@ void add_sending_data(
         for (const auto* const code : {"channel_gone", "deleted_manually", "late_skipped", "show_began",
                  "show_cancelled", "skipped", "unknown_message"})
             if (outcome.reason == code) {
-                row["why"][code] = true;
+                row["known_reason"][code] = true;
                 row["reason"] = "";
             }
         for (const auto& decision : outcome.decisions)

@@ -1,5 +1,5 @@
-// A post's form: the preview follows the typing, and a press on a placeholder inserts it. Without this script the author types the
-// placeholders, and presses "Update preview".
+// A post's form: the preview follows the typing, and a press on a placeholder inserts it. Without this script the
+// author types the placeholders, and presses "Update preview".
 const form = document.querySelector('.post-form');
 const debounceMs = 700; // ms without typing
 let area = form.elements.text1;

@@ -14,7 +14,7 @@ create or replace view post_statuses as
             count(*) filter (where state = 'requested') as asked, count(*) filter (where state = 'unconfirmed') as unconfirmed
         from placements where post_id = p.post_id) c;
 
--- A draft with a channel waits from a day before its time until a week after it.
+-- The posts for the page Today. A draft with a channel is listed from a day before its time until a week after it.
 create or replace view editor_today as
     select 'post_draft' as kind, array[course_id] as courses, send_at as since,
         '/admin/posts/' || post_id as path, null::text as currency, null::bigint as amount
@@ -36,7 +36,8 @@ begin
 end $$;
 create or replace trigger limit_stored_images after insert on pictures for each row execute function limit_stored_images();
 
--- Nobody is notified while the author still writes. A draft that has changed, or has lost its approval, waits again.
+-- The reminder is delayed by five minutes after each change, so that nobody is notified while the author is still
+-- writing.
 create or replace function delay_approval_request() returns trigger language plpgsql as $$
 begin
     new.approval_reminder_at := now() + interval '5 minutes';
@@ -46,7 +47,7 @@ create or replace trigger delay_approval_request before update on posts for each
     when (new.state = 'draft' and (old.state <> 'draft' or new.revision <> old.revision))
     execute function delay_approval_request();
 
--- A draft without a channel can't be approved, so it waits for nobody.
+-- The posts that await approval. A draft without a channel can't be approved, so it is left out.
 create or replace view v_waiting_posts as
     select post_id, course_id, subject_title as title, send_at from posts p
     where state = 'held' or state = 'draft' and exists (select from placements l where l.post_id = p.post_id);

@@ -29,7 +29,7 @@ create or replace function may_post_in(p posts, channel uuid) returns boolean la
             where role = 'author' and a.course_id = p.course_id and b.course_id = c.course_id)))
 $$;
 
--- What a person has to approve; material_changes() in domain/facts compares the same members.
+-- What a person has to approve; changed_material_facts() in domain/facts compares the same members.
 create or replace function material_facts(facts jsonb) returns jsonb language sql immutable
 return facts - array['title', 'description', 'course', 'path', 'seats_left', 'lessons'];
 

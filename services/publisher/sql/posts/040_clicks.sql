@@ -8,7 +8,7 @@ create or replace view links as
     union all
     select code, post_id, text_variant_number, null, platform, null, true from text_exports;
 
--- The reader waits for this call, so it gives up on a lock soon.
+-- The visitor's redirect waits for this call, so it has a short lock timeout.
 create or replace function count_click(of_code text, by_mark integer) returns void language plpgsql set lock_timeout = '500ms' as $$
 begin
     with link as (select code, post_id from posts.links where code = of_code and is_published),

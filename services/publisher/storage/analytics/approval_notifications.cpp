@@ -13,14 +13,14 @@ constexpr db::statement select_post_approvers{"posts.select_post_approvers", R"(
 constexpr db::statement select_approval_due{"posts.select_approval_due",
     "select from posts.posts where state = 'draft' and approval_reminder_at <= now() limit 1"};
 
-// A course's other drafts count as notified, too: the notification names them, and a program that makes many causes
-// few notifications.
+// Returns each course's earliest due draft. The reminders of the course's other drafts are cleared too, because the
+// notification counts them. So a script that creates many drafts causes few notifications.
 constexpr db::statement update_approvals_requested{"posts.update_approvals_requested", R"(
     with due as (select post_id, course_id, send_at from posts.posts where state = 'draft' and approval_reminder_at <= now()
       for no key update skip locked),
     first as (select distinct on (course_id) w.* from due join posts.v_waiting_posts w using (post_id, course_id)
       order by course_id, w.send_at),
-    told as (update posts.posts set approval_reminder_at = null where post_id in (select post_id from posts.posts
+    cleared as (update posts.posts set approval_reminder_at = null where post_id in (select post_id from posts.posts
       where state = 'draft' and approval_reminder_at is not null
         and (post_id in (select post_id from due) or course_id in (select course_id from first))
       for no key update skip locked))

@@ -20,8 +20,8 @@ constexpr db::statement select_posts_with_results{"posts.select_posts_with_resul
         or exists (select from posts.text_exports c where c.post_id = p.post_id and c.created_at > now() - make_interval(days => $2)))
     order by send_at desc limit 2000)"};
 
-// A row for each link and currency; a link without orders has one row, without a currency. A series is the posts with one
-// subject and the same texts.
+// A row for each link and currency; a link without orders has one row, without a currency. A series is the posts with
+// one subject and the same texts.
 constexpr db::statement select_link_results{"posts.select_link_results", R"(
     with series as (select distinct course_id, subject_kind, subject_id, texts from posts.posts
       where post_id = any($1::uuid[]) and cardinality(texts) = 2),
@@ -43,6 +43,7 @@ constexpr db::statement select_link_results{"posts.select_link_results", R"(
     order by p.send_at desc, p.post_id, l.text_variant_number, l.channel_id is null, channel, l.platform, l.code)",
     db::keep_custom_plan};
 
+// No row if the post's seller has a course outside $2, the courses that the viewer may see (null: all).
 constexpr db::statement select_promoted_show{"posts.select_promoted_show", R"(
     select subject_id::uuid as show_id from posts.posts p where post_id = $1 and subject_kind = 'show'
       and not exists (select from billing.v_seller_courses c join billing.v_seller_courses o using (seller_id)
@@ -61,6 +62,7 @@ constexpr db::statement select_later_purchases{"posts.select_later_purchases", R
     join billing.v_paid_orders using (order_id) where came_by_post and not is_counted group by 1)",
     db::keep_custom_plan};
 
+// The row with the hour 'epoch' holds the sum of the clicks that are older than 90 days.
 constexpr db::statement select_clicks_by_hour{"posts.select_clicks_by_hour", R"(
     select hour, sum(clicks) as clicks from posts.clicks where post_id = $1 and hour > 'epoch' group by hour order by hour)"};
 

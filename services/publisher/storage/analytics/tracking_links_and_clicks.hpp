@@ -17,8 +17,9 @@ BOOST_DEFINE_ENUM_CLASS(link_platform, telegram, max, vk, other)
 
 std::optional<base::uuid> find_post_by_link(db::transaction& tx, const std::string& code);
 
-// Counts one click, unless the link is not published yet or `fingerprint` has counted for it within a day. One statement.
-void record_unique_click(db::transaction& tx, const std::string& code, std::int32_t mark);
+// Counts one click, unless the link is not published yet or `fingerprint` has counted for it within a day. One
+// statement.
+void record_unique_click(db::transaction& tx, const std::string& code, std::int32_t fingerprint);
 
 // Deletes the visitor hashes of yesterday, and sums up hours that are older than 90 days.
 void purge_clicks(db::transaction& tx);

@@ -38,7 +38,8 @@ constexpr db::statement select_subject_description{"drafts.select_subject_descri
     union all
     select left(description, 1500) from billing.v_product_descriptions where $1 = 'product' and product_id::text = $2)"};
 
-constexpr db::statement update_due_draft{"drafts.update_due_draft", R"(
+// For a running draft, due_at is the end of its lease. If that has passed, the instance that made the call has died.
+constexpr db::statement claim_due_draft{"drafts.claim_due_draft", R"(
     with due as (
       select draft_id, state = 'running' as was_lost from drafts
       where state in ('waiting', 'running') and due_at <= now() order by due_at limit 1 for update skip locked)
@@ -47,7 +48,7 @@ constexpr db::statement update_due_draft{"drafts.update_due_draft", R"(
     from due where d.draft_id = due.draft_id
     returning d.draft_id, post_id, course_id, kind, prompt, calls, rejected_answer, validation_feedback, was_lost)"};
 
-constexpr db::statement update_called_draft{"drafts.update_called_draft", R"(
+constexpr db::statement update_draft_result{"drafts.update_draft_result", R"(
     update drafts set state = $3, tokens = tokens + $4, text = $5, picture = $6, failure = $7,
       rejected_answer = coalesce(left($8, 5000), rejected_answer), validation_feedback = coalesce($9, validation_feedback),
       due_at = now() + $10 * interval '1 millisecond', finished_at = case when $3 <> 'waiting' then now() end
@@ -78,8 +79,8 @@ draft enqueue_draft(db::transaction& tx, const site::visitor& viewer, const site
     draft_kind kind, const std::string& prompt, std::int64_t tokens_a_day)
 {
     using texts::msg;
-    const auto share = lock_token_quota(tx, post.course_id, tokens_a_day);
-    bool must_wait = db::get<int>(share, "open") >= max_pending_drafts;
+    const auto quota = lock_token_quota(tx, post.course_id, tokens_a_day);
+    bool must_wait = db::get<int>(quota, "open") >= max_pending_drafts;
     for (const auto& existing : list_drafts(tx, post.post_id))
         if (existing.is_pending() && existing.kind == kind) {
             if (existing.prompt == prompt)
@@ -89,7 +90,7 @@ draft enqueue_draft(db::transaction& tx, const site::visitor& viewer, const site
     if (must_wait)
         throw draft_limit_error(
             msg("Your earlier drafts are still being generated. Try again when they are ready."));
-    if (db::get<std::int64_t>(share, "tokens_left") < reserved_tokens_per_call)
+    if (db::get<std::int64_t>(quota, "tokens_left") < reserved_tokens_per_call)
         throw draft_limit_error(
             msg("You have reached your daily AI quota. Write the text yourself or try again tomorrow."));
 
@@ -131,14 +132,14 @@ std::string load_subject_description(db::transaction& tx, const post& post)
 
 std::optional<claimed_draft> claim_draft(db::transaction& tx, std::chrono::seconds lease)
 {
-    return db::read_first<claimed_draft>(tx.exec(update_due_draft, lease.count()));
+    return db::read_first<claimed_draft>(tx.exec(claim_due_draft, lease.count()));
 }
 
 std::optional<std::string> save_draft_result(
     db::transaction& tx, const claimed_draft& claimed, call_result result, std::int64_t tokens_a_day)
 {
     const bool is_ready = result.text || result.image;
-    // Another call keeps the reservation, so only what this call has cost must be left.
+    // A retry keeps the reservation, so the budget only has to cover what this call has cost.
     if (!is_ready && !result.failure &&
         db::get<std::int64_t>(lock_token_quota(tx, claimed.course_id, tokens_a_day), "tokens_left") <
             result.tokens)
@@ -150,7 +151,7 @@ std::optional<std::string> save_draft_result(
         state == draft_state::waiting ? result.tokens : result.tokens - reserved_tokens_per_call;
     const auto image = result.image ? db::bytea_param(*result.image) : db::param(std::nullopt);
     return db::get_first<std::string>(
-        tx.exec(update_called_draft, claimed.draft_id, claimed.calls, state, charge, result.text, image,
+        tx.exec(update_draft_result, claimed.draft_id, claimed.calls, state, charge, result.text, image,
             result.failure, result.rejected_answer, result.validation_feedback, result.pause.count()),
         "outcome");
 }

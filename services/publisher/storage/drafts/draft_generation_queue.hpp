@@ -1,4 +1,4 @@
-// The queue of drafts, and the budget of tokens. Each call to the model is paid for before it is made.
+// The queue of drafts, and the budget of tokens. Tokens are reserved before each call to the model.
 #pragma once
 
 #include "storage/editor/posts.hpp"
@@ -33,7 +33,7 @@ enum class draft_failure
     key,    // the provider rejected the site's key or settings
     quota,  // the site has no credit with the provider
     budget, // the author's tokens are spent
-    gone,   // the post or its subject
+    gone,   // the post or its subject is no longer available
 };
 BOOST_DESCRIBE_ENUM(draft_failure, rules, refusal, unavailable, key, quota, budget, gone)
 
@@ -96,7 +96,7 @@ struct claimed_draft
     bool was_lost = false; // an instance has died in call number `calls`, which is now to be settled
 };
 
-// Takes the draft that has been due longest, for `lease`. One statement.
+// Claims the draft that has been due longest, for the duration of `lease`. One statement.
 std::optional<claimed_draft> claim_draft(db::transaction& tx, std::chrono::seconds lease);
 
 // What a call has led to: a text, an image, a failure, or else another call after `pause`.

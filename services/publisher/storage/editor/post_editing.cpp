@@ -44,8 +44,9 @@ constexpr db::statement delete_unwanted_placements{"posts.delete_unwanted_placem
     "delete from placements where post_id = $1 and (state <> 'waiting' or channel_id <> all ($2::uuid[]))"};
 constexpr db::statement insert_placements{"posts.insert_placements",
     "insert into placements (post_id, channel_id) select $1, unnest($2::uuid[]) on conflict (post_id, channel_id) do nothing"};
-// Half of the channels get each variant, at random. A channel that had one of the same two texts more often gets the
-// other.
+// Half of the channels get each variant, at random. A channel that has had one of the same two texts more often gets
+// the other. `to_first` is how many more times a channel has had variant 1 than variant 2. `side` is positive in the
+// half with the higher values, and 0 for the middle one of an odd number.
 constexpr db::statement assign_variants{"posts.assign_variants", R"(
     with leaning as (
       select l.placement_id, (
@@ -99,7 +100,8 @@ void require_revision(const post& post, int expected_revision)
 {
     if (expected_revision != post.revision)
         throw post_conflict_error("revision",
-            msg("The post has been edited since you opened it. Review it before you continue."), true);
+            msg("The post has been edited since you opened it. Review it before you continue."),
+            /*is_outdated=*/true);
 }
 
 const post_facts& require_current_facts(const post_review& review)
@@ -111,7 +113,7 @@ const post_facts& require_current_facts(const post_review& review)
     return *review.current;
 }
 
-// A plain post is known by its first words.
+// A plain post has no subject, so lists show its first words.
 std::string title_in_lists(const post& post, const post_facts& facts)
 {
     return facts.has_subject()
@@ -207,8 +209,8 @@ void check_post_channels(db::transaction& tx, const site::visitor& viewer, const
     }
 }
 
-// A correction needs permission for each channel that it can reach, also by a retry. A channel that has left does not
-// block it: it keeps the old text, and the other channels get the new one.
+// Editing a published post needs the permission for each channel that the edit can reach, also by a retry. A channel
+// that is no longer connected does not block the edit: it keeps the old text.
 void require_edit_permission(db::transaction& tx, const site::visitor& viewer, const base::uuid& post_id)
 {
     const auto rights = site::rights_of(viewer);
@@ -251,7 +253,8 @@ post_input to_post_input(db::transaction& tx, const post& post)
 post save_post(db::transaction& tx, const site::visitor& viewer, const site::actor& by, post_input params)
 {
     auto& fields = params.fields;
-    if (fields.post_id.is_nil()) // stands for every unsaved post, whose poster would show this post's image
+    // The nil id stands for every unsaved post, so all their posters would show this post's image.
+    if (fields.post_id.is_nil())
         throw site::not_found("Post not found.");
     tx.exec(lock_post_id, fields.post_id);
     const bool is_new = fields.revision == 0 && !find_post(tx, fields.post_id);
@@ -263,19 +266,19 @@ post save_post(db::transaction& tx, const site::visitor& viewer, const site::act
     validate_post_input(params);
     if (before) {
         require_not_cancelled(*before);
-        const bool has_left = is_published(tx, fields.post_id);
-        const bool is_same_plan = has_same_schedule(params, to_post_input(tx, *before));
+        const bool was_published = is_published(tx, fields.post_id);
+        const bool is_same_schedule = has_same_schedule(params, to_post_input(tx, *before));
         // A post that is done and not published has failed everywhere, and saving it tries again.
-        const bool reopens = !has_left && fields.revision == before->revision &&
+        const bool reopens = !was_published && fields.revision == before->revision &&
                              (before->state == post_state::done ||
                                  (before->state == post_state::approved && params.resets_approval));
-        if (has_same_content(fields, *before) && is_same_plan && !reopens)
+        if (has_same_content(fields, *before) && is_same_schedule && !reopens)
             return *before;
         require_revision(*before, fields.revision);
-        if (has_left && !is_same_plan)
+        if (was_published && !is_same_schedule)
             throw post_conflict_error(
                 "send_at", msg("The post is already published, so its time and channels cannot be changed."));
-        if (has_left)
+        if (was_published)
             return update_published_post(tx, viewer, by, *before, params);
     }
     else if (count_posts(tx, std::vector{fields.course_id}, base::time_point::min(),
@@ -329,7 +332,8 @@ post approve_post(db::transaction& tx, const site::visitor& viewer, const site::
     const auto& facts = require_current_facts(review);
     if (reviewed.facts_digest && *reviewed.facts_digest != review.facts_digest)
         throw post_conflict_error("facts_digest",
-            msg("A price, time or title has just changed. Review the post before you approve it."), true);
+            msg("A price, time or title has just changed. Review the post before you approve it."),
+            /*is_outdated=*/true);
     for (std::size_t i = 0; i < review.checks.size(); ++i)
         if (const auto& errors = review.checks[i].errors; !errors.empty()) {
             const auto& error_text = errors.front().sentence;
@@ -339,8 +343,8 @@ post approve_post(db::transaction& tx, const site::visitor& viewer, const site::
     if (!review.warnings_digest.empty() && !reviewed.confirms_warnings)
         throw site::validation_error("confirms_warnings",
             msg("A price or date in the text may be wrong. Review and confirm the flagged text on the post page."));
-    const bool has_left = is_published(tx, post_id);
-    if (has_left)
+    const bool was_published = is_published(tx, post_id);
+    if (was_published)
         require_edit_permission(tx, viewer, post_id);
     else {
         const auto channel_ids = to_post_input(tx, stored).channel_ids;
@@ -350,7 +354,7 @@ post approve_post(db::transaction& tx, const site::visitor& viewer, const site::
         tx.exec(assign_variants, post_id);
     }
     auto approved = db::read<post>(tx.exec(update_post_approved, post_id, facts_to_json(facts).dump(),
-        user_id_of(viewer), title_in_lists(stored, facts), has_left)[0]);
+        user_id_of(viewer), title_in_lists(stored, facts), was_published)[0]);
     audit_post(tx, by, "post.approve", &stored, approved);
     return approved;
 }

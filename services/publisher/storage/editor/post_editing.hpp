@@ -31,7 +31,7 @@ post_input to_post_input(db::transaction& tx, const post& post);
 // for another revision.
 post save_post(db::transaction& tx, const site::visitor& viewer, const site::actor& by, post_input params);
 
-// A draft `copy_id` for the same time of the next day.
+// Creates the draft `copy_id`, scheduled for the same local time on the next day that is still ahead.
 post copy_post(db::transaction& tx, const site::visitor& viewer, const site::actor& by,
     const base::uuid& post_id, const base::uuid& copy_id);
 

@@ -57,14 +57,14 @@ bool is_published(db::transaction& tx, const base::uuid& post_id)
 void audit_post(db::transaction& tx, const site::actor& by, std::string_view action, const post* before,
     const post& after)
 {
-    const auto notified = [](const post& post) {
+    const auto audit_json = [](const post& post) {
         auto out = site::json_of(post);
         out.erase("ai_generated_texts");
         return out;
     };
     site::write_audit(tx, "publisher", by, action,
         "course/" + std::to_string(after.course_id) + "/post/" + base::to_string(after.post_id),
-        before ? notified(*before) : nlohmann::json(), notified(after));
+        before ? audit_json(*before) : nlohmann::json(), audit_json(after));
 }
 
 } // namespace coursegate::publisher

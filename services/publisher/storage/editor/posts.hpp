@@ -26,12 +26,12 @@ enum class post_state
     draft,
     approved,
     held, // it was due, and needs another approval; `hold_reason` says why
-    done, // no channel waits for it any longer; the placements have the outcomes
+    done, // handed to the bot, or skipped; the placements have the outcomes
     cancelled,
 };
 BOOST_DESCRIBE_ENUM(post_state, draft, approved, held, done, cancelled)
 
-// Of a post in one channel.
+// A placement is a post in one channel.
 // Column: posts.placements.state. API: PostOutcome.state.
 BOOST_DEFINE_ENUM_CLASS(placement_state, waiting, requested, sent, refused, missed, unconfirmed, withdrawn)
 

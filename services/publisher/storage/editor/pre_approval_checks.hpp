@@ -14,8 +14,8 @@ namespace coursegate::publisher {
 struct post_review
 {
     std::optional<post_facts> current; // nullopt: the subject is gone, and the other members are empty
-    // One for each text. A figure, a date or a URL that the author has typed is a warning. It is an error if it stems
-    // from a model's text.
+    // One for each text. A price or date that the author has typed and that contradicts the facts is a warning.
+    // Whatever breaks the strict rules in a part that a model wrote is an error.
     std::vector<text_validation> checks;
     std::string facts_digest;    // changes with the title and the material facts
     std::string warnings_digest; // empty: there are no warnings

@@ -16,16 +16,16 @@
 namespace coursegate::publisher {
 namespace {
 
-constexpr db::statement select_answered_placements{"posts.select_answered_placements", R"(
+constexpr db::statement select_placements_with_outcome{"posts.select_placements_with_outcome", R"(
     select placement_id from placements l join telegram.v_posts t using (placement_id)
     where l.is_pending and t.is_settled and t.revision = l.requested_revision limit 2000)"};
 
 constexpr db::statement select_post_of_placement{
     "posts.select_post_of_placement", "select post_id from placements where placement_id = $1"};
 
-// A post that the bot has missed waits again, so that its own rule decides. If the bot cannot identify the message of
-// a post that counts as sent, the post stays sent, and the edit has failed.
-constexpr db::statement update_placement_answered{"posts.update_placement_answered", R"(
+// If the bot has missed the post's deadline, the placement waits again, so that the post's late_policy decides. If the
+// bot cannot identify the message of a post that counts as sent, the post stays sent, and the edit has failed.
+constexpr db::statement update_placement_outcome{"posts.update_placement_outcome", R"(
     update placements l set is_pending = false, state = a.state, reason = a.reason,
       sent_at = coalesce(t.sent_at, l.sent_at), url = case when a.state = 'sent' then t.url end,
       auto_update_until = case when a.state in ('sent', 'unconfirmed') then l.auto_update_until end,
@@ -37,7 +37,7 @@ constexpr db::statement update_placement_answered{"posts.update_placement_answer
         case when was.state = 'sent' and t.state in ('unconfirmed', 'missed') then 'unknown_message'
           when t.state = 'deleted' then 'deleted_manually' when t.state = 'unconfirmed' then '' else t.reason end as reason) a
     where l.placement_id = $1 and t.placement_id = $1 and l.is_pending and t.is_settled and t.revision = l.requested_revision
-    returning l.state, l.channel_id, coalesce(l.problem_since = now(), false) as is_new_trouble, now())"};
+    returning l.state, l.channel_id, coalesce(l.problem_since = now(), false) as is_new_problem, now())"};
 
 constexpr db::statement update_post_due_again{"posts.update_post_due_again",
     "update posts set state = 'approved' where post_id = $1 and state = 'done'"};
@@ -81,7 +81,7 @@ constexpr db::statement update_placement_decided{"posts.update_placement_decided
 
 std::vector<base::uuid> placements_with_new_outcome(db::transaction& tx)
 {
-    return db::column<base::uuid>(tx.exec(select_answered_placements), "placement_id");
+    return db::column<base::uuid>(tx.exec(select_placements_with_outcome), "placement_id");
 }
 
 void record_delivery_outcome(db::transaction& tx, const base::uuid& placement_id)
@@ -90,11 +90,11 @@ void record_delivery_outcome(db::transaction& tx, const base::uuid& placement_id
     const auto post = rows.empty() ? std::nullopt : lock_post(tx, db::get<base::uuid>(rows[0], "post_id"));
     if (!post)
         return;
-    for (const auto& row : tx.exec(update_placement_answered, placement_id)) {
+    for (const auto& row : tx.exec(update_placement_outcome, placement_id)) {
         const auto state = db::get<placement_state>(row, "state");
         if (state == placement_state::waiting)
             tx.exec(update_post_due_again, post->post_id);
-        if (db::get<bool>(row, "is_new_trouble"))
+        if (db::get<bool>(row, "is_new_problem"))
             notify_delivery_problem(tx, *post, state, db::get<base::uuid>(row, "channel_id"),
                 db::get<base::time_point>(row, "now"));
     }

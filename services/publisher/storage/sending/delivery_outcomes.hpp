@@ -19,8 +19,8 @@ std::vector<base::uuid> placements_with_new_outcome(db::transaction& tx);
 // Stores the outcome and notifies the approvers of problems. Does nothing if there is no new outcome.
 void record_delivery_outcome(db::transaction& tx, const base::uuid& placement_id);
 
-// `state` is the placement's: refused, unconfirmed, or sent where an edit has failed. A channel's rejections are reported
-// once an hour.
+// `state` is the placement's: refused, unconfirmed, or sent where an edit has failed. A channel's rejections are
+// reported once an hour.
 void notify_delivery_problem(db::transaction& tx, const post& post, placement_state state,
     const base::uuid& channel_id, base::time_point now);
 

@@ -68,7 +68,7 @@ constexpr db::statement update_placements_forbidden{"posts.update_placements_for
     where p.post_id = $1 and l.post_id = $1 and l.state = 'waiting' and not may_post_in(p, l.channel_id)
     returning l.channel_id)"};
 
-constexpr db::statement update_placements_asked{"posts.update_placements_asked", R"(
+constexpr db::statement update_placements_requested{"posts.update_placements_requested", R"(
     update placements set state = 'requested', reason = '', attempt = attempt + 1, subject_facts_at_publication = $2::jsonb,
       latest_subject_facts = $2::jsonb, not_after = $3, requested_content = '', problem_since = null
     where post_id = $1 and state = 'waiting' returning *)"};
@@ -78,7 +78,7 @@ constexpr db::statement update_placement_request{"posts.update_placement_request
       recent_edit_count = case when requested_at > now() - interval '15 minutes' then recent_edit_count + 1 else 0 end, requested_at = now()
     where placement_id = $1)"};
 
-// A post about a show follows it until a day after its start, for a year at most; any other post for 30 days.
+// A post about a show is kept up to date until a day after its start, for a year at most; any other post for 30 days.
 constexpr db::statement update_placement_facts{"posts.update_placement_facts", R"(
     update placements set latest_subject_facts = $2::jsonb, is_gone = $3, is_stale = false,
       auto_update_until = case when $4::boolean then least(coalesce(sent_at, now()) + interval '365 days',
@@ -115,7 +115,7 @@ constexpr db::statement select_outdated_placements{"posts.select_outdated_placem
 
 constexpr db::statement update_placement_edit_refused{"posts.update_placement_edit_refused", R"(
     update placements set reason = 'channel_gone', problem_since = coalesce(problem_since, now())
-    where placement_id = $1 returning problem_since = now() as is_new_trouble)"};
+    where placement_id = $1 returning problem_since = now() as is_new_problem)"};
 
 constexpr db::statement update_placements_fresh{"posts.update_placements_fresh",
     "update placements set is_stale = false where post_id = $1 and is_stale"};
@@ -180,7 +180,7 @@ void reject_edit(db::transaction& tx, const post& post, const requested_placemen
 {
     if (text_with_preview_url(event) == placement.requested_content)
         return;
-    if (db::get<bool>(tx.exec(update_placement_edit_refused, placement.placement_id)[0], "is_new_trouble"))
+    if (db::get<bool>(tx.exec(update_placement_edit_refused, placement.placement_id)[0], "is_new_problem"))
         notify_delivery_problem(tx, post, placement.state, placement.channel_id, now);
 }
 
@@ -191,7 +191,8 @@ void save_placement_facts(db::transaction& tx, const requested_placement& placem
         follows_facts, facts.starts_at);
 }
 
-// An announcement is useless after the start. "We are live" and "The recording is ready" were approved for that time.
+// An announcement is pointless after the event has started. But a post that was scheduled for after the start, such as
+// "We are live" or "The recording is ready", is still sent.
 bool is_scheduled_after_start(const post& post, const post_facts& approved)
 {
     return approved.starts_at && *approved.starts_at <= post.send_at;
@@ -311,10 +312,10 @@ void dispatch_due_post(db::transaction& tx, const publish_context& ctx, const ba
     if (post->late_policy != late_action::send)
         not_after = std::min(late_at, not_after.value_or(late_at));
     const auto requested_rows =
-        tx.exec(update_placements_asked, post_id, facts_to_json(*current).dump(), not_after);
-    for (const auto& l : db::read_all<requested_placement>(requested_rows)) {
-        publish_post_event(tx, l, build_post_event(ctx, *post, l, current));
-        save_placement_facts(tx, l, *current, false, true);
+        tx.exec(update_placements_requested, post_id, facts_to_json(*current).dump(), not_after);
+    for (const auto& placement : db::read_all<requested_placement>(requested_rows)) {
+        publish_post_event(tx, placement, build_post_event(ctx, *post, placement, current));
+        save_placement_facts(tx, placement, *current, /*is_gone=*/false, /*follows_facts=*/true);
     }
 }
 
@@ -329,10 +330,11 @@ void sync_outdated_placements(db::transaction& tx, const publish_context& ctx, c
     if (!post)
         return;
     const auto current = load_post_facts(tx, post->subject_kind, post->subject_id, post->course_id);
-    for (const auto& row : tx.exec(select_scheduled_post, post_id)) { // asked now, there is time to answer
+    // Hold a scheduled post as soon as its facts change, so that there is time to approve it again.
+    for (const auto& row : tx.exec(select_scheduled_post, post_id)) {
         const auto now = db::get<base::time_point>(row, "now");
         const auto approved = parse_stored_facts(db::get<std::string>(row, "approved_facts"));
-        if (find_obstacle(*post, approved, current, now, false) == send_obstacle::facts_changed)
+        if (find_obstacle(*post, approved, current, now, /*is_late=*/false) == send_obstacle::facts_changed)
             hold_or_skip_post(tx, *post, send_obstacle::facts_changed, now);
     }
     const auto json = current ? std::optional(facts_to_json(*current).dump()) : std::nullopt;
@@ -345,8 +347,8 @@ void sync_outdated_placements(db::transaction& tx, const publish_context& ctx, c
                              (!current || (current->starts_at == last.starts_at &&
                                               current->is_cancelled == last.is_cancelled));
         auto event = build_post_event(ctx, *post, placement, is_past ? last : current);
-        // An edit never sends a post. If the post is not published yet, the bot reports it as missed, and dispatch_due_post()
-        // evaluates it again with the new facts.
+        // An edit never sends a post. If the post is not published yet, the bot reports it as missed, and
+        // dispatch_due_post() evaluates it again with the new facts.
         if (placement.state != placement_state::requested || !current ||
             !changed_material_facts(last, *current).empty())
             event.not_after = now;
@@ -355,8 +357,9 @@ void sync_outdated_placements(db::transaction& tx, const publish_context& ctx, c
             reject_edit(tx, *post, placement, event, now);
         else if (has_changes)
             publish_post_event(tx, placement, event);
-        // A show that has ended stays followed: one that did not take place may still get a new date.
-        save_placement_facts(tx, placement, current.value_or(last), !current, !event.is_withdrawn);
+        // Keep following a show that has ended, because one that did not take place may still get a new date.
+        save_placement_facts(tx, placement, current.value_or(last), /*is_gone=*/!current,
+            /*follows_facts=*/!event.is_withdrawn);
     }
     tx.exec(update_placements_fresh, post_id);
 }

@@ -27,13 +27,14 @@ struct sending_work
     std::optional<double> seconds_to_next{}; // until the next approved post; 0 or less: a post is due
     bool has_pending_placements = false;     // telegram-bot owes a response
     bool has_stale = false;                  // a post that is published was corrected or cancelled
-    bool has_posts_following_facts = false;  // a post that is published follows its facts
+    bool has_posts_following_facts = false;  // some post has to be compared with its current facts
 };
 sending_work poll_sending_work(db::transaction& tx);
 
 // Up to 2,000 posts whose time has come. The courses take turns, each with its oldest post.
 std::vector<base::uuid> list_due_posts(db::transaction& tx);
-// Asks for each waiting placement, or holds or skips the post. Does nothing unless the post is approved and due.
+// Requests each waiting placement from telegram-bot, or holds or skips the post. Does nothing unless the post is
+// approved and due.
 void dispatch_due_post(db::transaction& tx, const publish_context& ctx, const base::uuid& post_id);
 
 // The posts that are published and were corrected or cancelled; with `compares_facts` also those whose facts have

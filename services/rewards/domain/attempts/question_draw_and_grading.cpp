@@ -56,13 +56,14 @@ bool is_correct_answer(const question& question, const student_answer& answer)
             return std::ranges::any_of(question.options,
                 [&](const option& option) { return is_same_number(reading, option.text, option.tolerance); });
         });
-    std::vector<std::int64_t> right;
+    std::vector<std::int64_t> correct_options;
     for (std::size_t i = 0; i < question.options.size(); ++i)
         if (question.options[i].is_correct)
-            right.push_back(static_cast<std::int64_t>(i));
+            correct_options.push_back(static_cast<std::int64_t>(i));
     if (question.kind == question_kind::one)
-        return std::find(right.begin(), right.end(), answer.selected_options.front()) != right.end();
-    return answer.selected_options == right;
+        return std::find(correct_options.begin(), correct_options.end(), answer.selected_options.front()) !=
+               correct_options.end();
+    return answer.selected_options == correct_options;
 }
 
 std::vector<question> pick_random_questions(

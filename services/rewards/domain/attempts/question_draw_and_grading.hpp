@@ -17,19 +17,20 @@ inline constexpr std::size_t max_answer_length = 500; // characters
 // A student's answer. An empty answer clears the previous one.
 struct student_answer
 {
-    // One, several: indexes of the options as they were drawn, ascending.
+    // For the kinds `one` and `several`: indexes of the options as they were drawn, ascending.
     std::vector<std::int64_t> selected_options{};
-    std::string text{}; // text, number
+    std::string text{}; // for the kinds `text` and `number`
 
     bool empty() const { return selected_options.empty() && text.empty(); }
     bool operator==(const student_answer&) const = default;
 };
 
-// The answer as it is stored. Throws request_error naming "picked" or "text" if the question can't have this answer.
+// The answer as it is stored. Throws request_error naming "selected_options" or "text" if the question can't have this
+// answer.
 student_answer validate_answer(const question& question, student_answer sent);
 
-// What to ask a student whose number has no reading, or two. Empty for any other answer. It does not depend on the
-// correct answer, so it gives nothing away.
+// What to ask a student whose answer is not a number, or is an ambiguous one such as "1,500". Empty for any other
+// answer. It does not depend on the correct answer, so it gives nothing away.
 input::error_message clarifying_question(const question& question, const student_answer& answer);
 
 // `several` needs all correct options and no other. If a number still has two readings, because the time ran out,

@@ -23,9 +23,10 @@ issuance_action next_issuance_action(const certificate_template& definition, con
         return issuance_action::none;
     if (student.facts.has_certificate)
         return action_for_issued_certificate(definition, student);
-    if (student.facts.is_closed) // what was earned before waits for the reopening
+    if (student.facts.is_closed) // an earned certificate waits until the course is reopened
         return issuance_action::none;
     const auto missing = missing_requirements(definition, student.facts);
+    // The requirements before `exam` (student, lessons, account) decide whether the certificate is earned at all.
     if (!missing.empty() && missing.front() < requirement::exam)
         return student.certificate_id ? issuance_action::drop : issuance_action::none;
     if (!definition.is_enabled && !student.facts.order_id)

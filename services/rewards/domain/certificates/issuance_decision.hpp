@@ -13,7 +13,7 @@
 
 namespace coursegate::rewards {
 
-// The facts, and what the person's row in rewards.certificates says so far.
+// What the person has achieved, and the current content of their row in rewards.certificates.
 struct issuance_state
 {
     candidate facts;

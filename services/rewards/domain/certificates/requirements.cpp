@@ -21,7 +21,8 @@ std::size_t count_characters(std::string_view text)
 
 bool has_finished_courses(const candidate& student)
 {
-    // Without any pass the account has lost the Stepik id by which it had earned the certificate.
+    // An earned certificate survives new lessons. But if no pass is left at all, the account has unlinked the Stepik
+    // account that earned it.
     return !student.courses.empty() && std::ranges::all_of(student.courses, [&](const course_progress& p) {
         return courses::is_finished(p.passed, p.passable) || (student.has_earned && p.passed > 0);
     });

@@ -18,7 +18,7 @@ namespace coursegate::rewards {
 // In the order in which a student meets them.
 enum class requirement
 {
-    student, // never met by staff, the course's team, its teachers on Stepik, and the canary
+    student, // never met by staff, the course's team, its teachers on Stepik, and the monitoring test account
     lessons,
     account,
     exam,

@@ -127,7 +127,7 @@ void mark_starred_options(std::vector<option>& options)
             option = {text.substr(2, size - 4), true};
         else if (size > 1 && is_sign(text[0]) && text[1] != text[0])
             option = {text.substr(1), true};
-        else if (size > 1 && is_sign(text.back()) && text[size - 2] != text.back()) // not C++
+        else if (size > 1 && is_sign(text.back()) && text[size - 2] != text.back()) // "C++" has no mark
             option = {text.substr(0, size - 1), true};
     }
     if (!std::ranges::all_of(marked, &option::is_correct))

@@ -20,7 +20,7 @@ struct exam
     int pass_percent = 70;
     int attempt_count = 3;        // free attempts per student
     int retake_wait_minutes = 60; // between two attempts of one person
-    int question_count = 0;       // no setting: how many questions the exam has
+    int question_count = 0;       // not a setting: how many questions the exam has
 
     // The questions in one attempt. With 0 nobody can take the exam.
     int attempt_size() const { return std::min(questions_per_attempt, question_count); }

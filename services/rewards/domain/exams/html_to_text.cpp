@@ -151,7 +151,7 @@ private:
                (is_tag_in_list(block_tags, name) || is_tag_in_list(inline_tags, name));
     }
 
-    // What stands on both sides of an element whose look has a meaning.
+    // The plain-text mark that surrounds an element whose style carries meaning, such as "_" for underlined text.
     std::string style_mark(const std::string& name, std::string_view tag) const
     {
         if (name == "u" || (name == "span" && contains_any(tag, {"underline"})))

@@ -210,7 +210,7 @@ private:
         else if ((is_true || word == "f" || word == "false") && !is_missing_word)
             draft_.parsed.options = {{labels_.true_label, is_true}, {labels_.false_label, !is_true}};
         else if (consume_prefix(inside, "#"))
-            read_numbers(parse_gift_answers(trimmed(inside), true));
+            read_numbers(parse_gift_answers(trimmed(inside), /*is_numeric=*/true));
         else if (has_stray_equals_sign(inside))
             reject(msg(
                 "An option or its feedback contains “=”, which starts another correct option. Put a backslash before it."));
@@ -249,7 +249,7 @@ private:
         if (full_credit_count == 0 ||
             (full_credit_count == 1 && std::ranges::all_of(answers, &gift_answer::is_tilde)))
             question.kind = question_kind::several;
-        constexpr double rounding = 4; // six times 16%
+        constexpr double rounding = 4; // six options of 16% add up to 96%
         if (full_credit_count == 0 && total > 0 && std::abs(total - 100) > rounding)
             reject(msg("The weights of the correct options must add up to 100%."));
         keep_option_references(draft_);

@@ -28,7 +28,8 @@ std::string moodle_markdown_to_text(std::string text, bool marks_emphasis, quest
         }
     }
     // Moodle's Markdown allows tags, which ours has left as text. Beside code they are likely to be its subject.
-    return has_code ? text : html_to_text(text, draft.error, {true, marks_emphasis});
+    return has_code ? text
+                    : html_to_text(text, draft.error, {.is_typed = true, .marks_emphasis = marks_emphasis});
 }
 
 } // namespace
@@ -51,7 +52,8 @@ std::string moodle_to_text(
     if (format == "[html]")
         return html_to_text(text, draft.error, {.marks_emphasis = marks_emphasis});
     const auto out = format == "[markdown]" ? moodle_markdown_to_text(text, marks_emphasis, draft)
-                                            : html_to_text(text, draft.error, {true, marks_emphasis});
+                                            : html_to_text(text, draft.error,
+                                                  {.is_typed = true, .marks_emphasis = marks_emphasis});
     return out.empty() ? text : out; // the option "<br>" means itself
 }
 

@@ -8,8 +8,8 @@
 
 namespace coursegate::rewards {
 
-// The order that keeps the meaning of `question`. `declared_order` is how its source labels the options, or `fixed`. Two letters are
-// recognised in any language, and words such as "above" in English, Russian and Ukrainian.
+// The order that keeps the meaning of `question`. `declared_order` is how its source labels the options, or `fixed`.
+// Two letters are recognised in any language, and words such as "above" in English, Russian and Ukrainian.
 option_order detect_option_order(const question& question, option_order declared_order = option_order::fixed);
 
 // Sets the draft's order, or its error if labels matter and one is skipped. `labels` are those of the source, in lower

@@ -53,7 +53,7 @@ bool parse_labelled_line(std::string_view text, pasted_line& out)
     const char sign = text.empty() ? '\0' : text[0];
     const bool has_sign = sign == ')' || (!is_in_brackets && (sign == '.' || (sign == ':' && is_named)));
     text.remove_prefix(has_sign ? 1 : 0);
-    const bool lacks_space = !text.empty() && text[0] != ' '; // "3.14" and "a.move_or_drop()" are no labels
+    const bool lacks_space = !text.empty() && text[0] != ' '; // "3.14" and "a.size()" are no labels
     if (is_named || has_number_sign ? !is_number && sign != ':' : !has_sign)
         return false;
     if (sign == '.' && lacks_space && static_cast<unsigned char>(text[0]) < 0x80 &&

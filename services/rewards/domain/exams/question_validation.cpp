@@ -114,6 +114,7 @@ std::string normalize_text(std::string_view text)
             const auto blanks = raw_line.substr(0, raw_line.find_first_not_of(" \t"));
             const auto tabs = static_cast<std::size_t>(std::ranges::count(blanks, '\t'));
             out += has_gap ? "\n\n" : "\n";
+            // A tab counts as four spaces.
             out.append(std::min(blanks.size() + 3 * tabs, deepest_indentation), ' ');
         }
         out += line;
@@ -180,7 +181,7 @@ void mark_duplicates(std::vector<question_draft>& drafts, const std::vector<ques
     std::map<std::set<std::string>, const question*> questions_by_key;
     std::set<std::int64_t> steps;
     for (const auto& question : present) {
-        questions_by_key.emplace(deduplication_key(question, false), &question);
+        questions_by_key.emplace(deduplication_key(question, /*with_answers=*/false), &question);
         if (question.step_id)
             steps.insert(*question.step_id);
     }
@@ -188,13 +189,13 @@ void mark_duplicates(std::vector<question_draft>& drafts, const std::vector<ques
     for (auto& draft : drafts) {
         if (!draft.error.empty())
             continue;
-        const auto key = deduplication_key(draft.parsed, false);
+        const auto key = deduplication_key(draft.parsed, /*with_answers=*/false);
         const auto duplicate = questions_by_key.find(key);
         if (draft.parsed.step_id && steps.contains(*draft.parsed.step_id))
             draft.is_duplicate = true;
         else if (duplicate != questions_by_key.end()) {
-            draft.is_duplicate =
-                deduplication_key(*duplicate->second, true) == deduplication_key(draft.parsed, true);
+            draft.is_duplicate = deduplication_key(*duplicate->second, /*with_answers=*/true) ==
+                                 deduplication_key(draft.parsed, /*with_answers=*/true);
             if (!draft.is_duplicate)
                 draft.error =
                     error_message(msg("This question already exists with a different correct answer."));

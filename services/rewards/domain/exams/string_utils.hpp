@@ -8,7 +8,8 @@
 
 namespace coursegate::rewards {
 
-// The parts between the occurrences of `separator`, empty ones included. They point into `text`.
+// The parts between the occurrences of `separator`, empty ones included. They point into `text`. `separator` must not
+// be empty: the loop would never end.
 inline std::vector<std::string_view> split(std::string_view text, std::string_view separator)
 {
     std::vector<std::string_view> out;

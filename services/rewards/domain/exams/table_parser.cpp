@@ -153,7 +153,7 @@ std::vector<question_row> parse_headerless_rows(const input::table& table)
     const bool has_numbers = std::ranges::all_of(
         table.rows, [](const auto& row) { return row.cells.size() > 2 && parse_decimal(row.cell(0)); });
     std::vector<question_row> best;
-    std::ptrdiff_t limit = -1;
+    std::ptrdiff_t best_fit = -1;
     for (const auto answer_position : {answer_cell::none, answer_cell::last, answer_cell::second}) {
         std::vector<question_row> rows;
         for (const auto& row : table.rows)
@@ -163,8 +163,8 @@ std::vector<question_row> parse_headerless_rows(const input::table& table)
                        ? extract_correct_marks(row.options)
                        : !row.matches.by_position.empty() || !row.matches.by_text.empty();
         });
-        if (fit > limit) {
-            limit = fit;
+        if (fit > best_fit) {
+            best_fit = fit;
             best = std::move(rows);
         }
     }

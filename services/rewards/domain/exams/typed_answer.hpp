@@ -1,4 +1,5 @@
-// The one reader of typed answers, for authors and students. Prices have another: there 3.142 is 3142.
+// Parses and compares typed answers, for authors and students alike. Prices have a different parser, for which 3.142 is
+// 3142.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// Finds what the source of a question would draw, and an exam can't: formulas and images.
+// Detects formulas and images in an imported question. Exams show only plain text.
 #pragma once
 
 #include "coursegate/input/error_message.hpp"

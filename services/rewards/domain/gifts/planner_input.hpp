@@ -1,4 +1,4 @@
-// The planner's input for one bot, and the dry run that pages, the API and Today show.
+// The planner's input for one bot, and the dry run that pages, the API and the staff's Today page show.
 #pragma once
 
 #include "domain/gifts/purchase_planner.hpp"

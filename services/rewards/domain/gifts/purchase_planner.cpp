@@ -63,23 +63,26 @@ std::optional<reason> check_gift_available(
 std::optional<reason> check_budget(
     const bot_snapshot& snapshot, const ledger& spent, const rule& gift_rule, const expense& expense)
 {
-    if (const auto n = spent.gifts_sent_by_rule(gift_rule.rule_id, expense.person) + 1;
-        !expense.person.empty() && n > gift_rule.max_gifts_per_person.value_or(unbounded))
-        return reason{reason_code::over_person_limit, n, gift_rule.max_gifts_per_person};
-    if (const auto n = spent.stars_spent_by_rule(gift_rule.rule_id, base::time_point::min()) + expense.stars;
-        n > gift_rule.max_total_stars.value_or(unbounded))
-        return reason{reason_code::over_total_limit, n, gift_rule.max_total_stars};
-    if (const auto n = spent.stars_spent_by_rule(gift_rule.rule_id, snapshot.now - one_day) + expense.stars;
-        n > gift_rule.max_stars_per_day.value_or(unbounded))
-        return reason{reason_code::over_day_limit, n, gift_rule.max_stars_per_day};
-    if (const auto n = spent.stars_spent_by_bot(snapshot.now - one_day) + expense.stars;
-        n > snapshot.max_stars_per_day)
-        return reason{reason_code::over_limit, n, snapshot.max_stars_per_day};
+    if (const auto needed = spent.gifts_sent_by_rule(gift_rule.rule_id, expense.person) + 1;
+        !expense.person.empty() && needed > gift_rule.max_gifts_per_person.value_or(unbounded))
+        return reason{reason_code::over_person_limit, needed, gift_rule.max_gifts_per_person};
+    if (const auto needed =
+            spent.stars_spent_by_rule(gift_rule.rule_id, base::time_point::min()) + expense.stars;
+        needed > gift_rule.max_total_stars.value_or(unbounded))
+        return reason{reason_code::over_total_limit, needed, gift_rule.max_total_stars};
+    if (const auto needed =
+            spent.stars_spent_by_rule(gift_rule.rule_id, snapshot.now - one_day) + expense.stars;
+        needed > gift_rule.max_stars_per_day.value_or(unbounded))
+        return reason{reason_code::over_day_limit, needed, gift_rule.max_stars_per_day};
+    if (const auto needed = spent.stars_spent_by_bot(snapshot.now - one_day) + expense.stars;
+        needed > snapshot.max_stars_per_day)
+        return reason{reason_code::over_limit, needed, snapshot.max_stars_per_day};
     const auto for_rule = spendable_stars(snapshot, spent, gift_rule);
     if (!for_rule)
         return reason{reason_code::balance_unknown};
-    if (const auto by_hand = spendable_stars(snapshot, spent, rule{}).value_or(0); expense.stars > by_hand)
-        return reason{reason_code::not_enough_stars, expense.stars, by_hand};
+    if (const auto for_manual_gifts = spendable_stars(snapshot, spent, rule{}).value_or(0);
+        expense.stars > for_manual_gifts)
+        return reason{reason_code::not_enough_stars, expense.stars, for_manual_gifts};
     if (expense.stars > *for_rule)
         return reason{reason_code::kept_for_refunds, expense.stars, for_rule};
     return std::nullopt;
@@ -129,7 +132,7 @@ decision choose_gift(const bot_snapshot& snapshot, const std::vector<const gift*
         auto skip_reason = check_gift_available(spent, rule, occasion, *gift);
         if (!skip_reason)
             skip_reason = check_budget(snapshot, spent, rule, expense);
-        // These two come last: they promise that the gift follows once they are over.
+        // These two reasons are checked last, because their messages promise that nothing else prevents the gift.
         if (!skip_reason && spent.is_pending(expense.gift_id, expense.receiver))
             return {.chosen_gift = *gift, .skip_reason = reason{reason_code::earlier_unsettled}};
         if (!skip_reason && !rule.channel && !occasion.has_started_bot)

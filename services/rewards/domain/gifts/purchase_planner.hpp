@@ -61,9 +61,9 @@ struct gift_plan
 };
 
 // Rules are applied in the given order. A rule gets a decision for each occasion of its kind and course that is not
-// closed for its recipient, by `closed_recipients` or by an earlier rule's purchase. Students come in the order in which they
-// finished. Gifts come rarest first, then most expensive, then by id; a rule takes the first gift that its limits
-// allow. The order of `occasions` and of the catalog does not matter.
+// closed for its recipient, by `closed_recipients` or by an earlier rule's purchase. Students come in the order in
+// which they finished. Gifts come rarest first, then most expensive, then by id; a rule takes the first gift that its
+// limits allow. The order of `occasions` and of the catalog does not matter.
 gift_plan plan_gifts(const bot_snapshot& snapshot, ledger spent, const std::vector<rule>& rules,
     const std::vector<occasion>& occasions);
 

@@ -14,7 +14,8 @@
 
 namespace coursegate::rewards::gifts {
 
-// How long an occasion waits for its gift, how far a backtest looks, and how long a payment is kept for a refund.
+// How long an occasion stays eligible for a gift, how far back a backtest looks, and how long received Stars are
+// reserved for refunds.
 inline constexpr std::chrono::hours thirty_days{24 * 30};
 inline constexpr std::chrono::hours one_day{24};
 

@@ -33,8 +33,8 @@ struct backtest
 };
 
 // Plans each occasion at its own time, and those that got nothing again once a day. The rule's limits and the
-// operator's `max_stars_per_day` apply; the balance is unlimited, and every purchase succeeds. `history` is in the order of
-// time; its first catalog also stands for the time before it.
+// operator's `max_stars_per_day` apply; the balance is unlimited, and every purchase succeeds. `history` is in the
+// order of time; its first catalog also stands for the time before it.
 backtest run_backtest(rule rule, std::vector<occasion> occasions, const std::vector<catalog_change>& history,
     std::int64_t max_stars_per_day, base::time_point now);
 

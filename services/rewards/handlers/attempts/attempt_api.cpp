@@ -21,11 +21,11 @@ const base::uuid& require_student_id(const visitor& viewer)
     return viewer.user_id;
 }
 
-nlohmann::json student_exam_or_question_json(const exam_taker& student)
+nlohmann::json student_exam_json(const exam_taker& student)
 {
     auto lessons = nlohmann::json::array();
-    for (const auto& l : student.lessons_to_review)
-        lessons.push_back({{"lesson_id", l.lesson_id}, {"title", l.title}});
+    for (const auto& lesson : student.lessons_to_review)
+        lessons.push_back({{"lesson_id", lesson.lesson_id}, {"title", lesson.title}});
     return {{"exam_id", site::json_of(student.settings.exam_id)}, {"course_id", student.settings.course_id},
         {"title", student.settings.title}, {"question_count", student.settings.attempt_size()},
         {"minutes", student.settings.minutes}, {"pass_percent", student.settings.pass_percent},
@@ -36,7 +36,7 @@ nlohmann::json student_exam_or_question_json(const exam_taker& student)
 }
 
 // The options of a `text` or `number` question are its correct answers, so they are not sent.
-nlohmann::json student_exam_or_question_json(const answered_question& answered, std::int64_t ordinal)
+nlohmann::json student_question_json(const answered_question& answered, std::int64_t ordinal)
 {
     auto options = nlohmann::json::array();
     if (answered.content.is_multiple_choice())
@@ -56,7 +56,7 @@ nlohmann::json load_attempt_json(db::transaction& tx, const visitor& viewer, con
     auto& questions = out["questions"] = nlohmann::json::array();
     if (attempt.is_open)
         for (const auto& q : list_attempt_questions(tx, attempt_id))
-            questions.push_back(student_exam_or_question_json(q, std::ssize(questions)));
+            questions.push_back(student_question_json(q, std::ssize(questions)));
     return out;
 }
 
@@ -66,7 +66,7 @@ async::task<http::response> own_exams_route(const context& ctx, http::request& r
     co_return site::to_response(co_await ctx.db.transact([&](db::transaction& tx) {
         auto all = nlohmann::json::array();
         for (const auto& id : list_student_exams(tx, require_student_id(viewer)))
-            all.push_back(student_exam_or_question_json(load_exam_taker(tx, viewer, id)));
+            all.push_back(student_exam_json(load_exam_taker(tx, viewer, id)));
         return site::json_response(200, {{"exams", all}});
     }));
 }
@@ -76,7 +76,7 @@ async::task<http::response> own_exam_route(const context& ctx, http::request& re
     const auto id = site::path_uuid(request, "id");
     require_student_id(viewer);
     co_return site::to_response(co_await ctx.db.transact([&](db::transaction& tx) {
-        return site::json_response(200, student_exam_or_question_json(load_exam_taker(tx, viewer, id)));
+        return site::json_response(200, student_exam_json(load_exam_taker(tx, viewer, id)));
     }));
 }
 
@@ -126,7 +126,7 @@ async::task<http::response> put_answer_route(
         if (!saved.stored)
             throw site::request_error(
                 site::error_kind::conflict, "attempt_over", "This exam attempt has ended.");
-        return site::json_response(200, student_exam_or_question_json(*saved.stored, write.ordinal));
+        return site::json_response(200, student_question_json(*saved.stored, write.ordinal));
     });
 }
 

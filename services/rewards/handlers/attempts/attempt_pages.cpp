@@ -24,7 +24,7 @@ std::string student_exam_path(const base::uuid& exam_id)
 
 // ---- Before and after an attempt ----
 
-// A student who may retake the exam does not see them: further attempts draw from the same questions.
+// A student who may retake the exam does not see the missed questions: further attempts draw from the same questions.
 bool may_see_missed_questions(const exam_taker& student)
 {
     return !student.attempts.empty() && (student.is_staff || student.has_passed());
@@ -50,11 +50,11 @@ site::page_part render_exam_intro(const context& ctx, const visitor& viewer, con
         {"needed", correct_answers_needed(exam.pass_percent, exam.attempt_size())},
         {"attempts_left", student.attempts_left}, {"retake_wait_minutes", exam.retake_wait_minutes},
         {"course_id", exam.course_id}, {"shop_path", shop_path}, {"after", ""},
-        {"has_pause", exam.retake_wait_minutes > 0 && student.attempts_left > 1 && !student.is_staff},
+        {"has_retake_wait", exam.retake_wait_minutes > 0 && student.attempts_left > 1 && !student.is_staff},
         {"has_rules", blocker == attempt_blocker::none || blocker == attempt_blocker::cooldown ||
                           blocker == attempt_blocker::courses_unfinished}};
     data["blocked_reason"][std::string(base::name_of(blocker))] = true;
-    if (student.retake_available_at) // the sentence names a minute, and the pause is over by then
+    if (student.retake_available_at) // rounded up, so that the wait is over at the minute shown
         data["moment"] =
             tr.format_event_time(std::chrono::ceil<std::chrono::minutes>(*student.retake_available_at));
     if (!student.attempts.empty()) {
@@ -66,13 +66,13 @@ site::page_part render_exam_intro(const context& ctx, const visitor& viewer, con
     for (const auto& q : last_questions)
         if (!is_correct_answer(q.content, q.answer))
             data["misses"].push_back({{"question", q.content.text}});
-    for (const auto& l : student.lessons_to_review)
+    for (const auto& lesson : student.lessons_to_review)
         data["review"].push_back(
-            {{"lesson_id", l.lesson_id}, {"course_id", exam.course_id}, {"lesson_title", l.title}});
+            {{"lesson_id", lesson.lesson_id}, {"course_id", exam.course_id}, {"lesson_title", lesson.title}});
     data["has_review"] = data.contains("review");
     data["has_earlier"] = data.contains("earlier");
     data["has_misses"] = data.contains("misses");
-    return ctx.pages.render_content("exam_intro", data, tr.seen_by);
+    return ctx.pages.render_content("exam_intro", data, tr.page_reader);
 }
 
 // ---- During an attempt ----
@@ -133,12 +133,12 @@ site::page_part render_attempt(const context& ctx, const visitor& viewer, const 
         {"minutes", attempt.remaining_ms / 60'000}, {"moment", tr.format_event_time(attempt.ends_at)},
         {"answered", answered}, {"of", attempt.question_count},
         {"is_complete", answered == attempt.question_count}, {"was_superseded", was_superseded},
-        {"longest", max_answer_length}});
+        {"max_answer_length", max_answer_length}});
     for (std::size_t ordinal = 0; ordinal < questions.size(); ++ordinal)
         data["questions"]
             .emplace_back(question_form_data(questions[ordinal], ordinal, now_ms))
             .update(answer_status_data(ctx, viewer, questions[ordinal]));
-    auto part = ctx.pages.render_content("exam_attempt", data, tr.seen_by);
+    auto part = ctx.pages.render_content("exam_attempt", data, tr.page_reader);
     part.scripts = {ctx.pages.asset_path("exam.js")};
     return part;
 }
@@ -170,14 +170,14 @@ bool is_from_exam_script(const http::request& request)
     return request.headers.get("Accept").value_or("") == "application/json";
 }
 
-// "after" names the newest attempt that the page knew. So a form that is sent again never uses a second attempt.
+// The field "after" holds the newest attempt that the page knew of, so a resent form never starts a second attempt.
 async::task<http::response> handle_start_attempt(
     const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request);
-    const auto after = f.text("after");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto after = form.text("after");
+    form.reject_unread_fields();
     co_await ctx.db.transact([&](db::transaction& tx) {
         const auto student = lock_exam_taker(tx, viewer, id);
         const auto newest =
@@ -249,9 +249,9 @@ async::task<http::response> handle_submit_attempt(
     const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request);
-    f.text_if_sent("with_gaps"); // only the browser requires this checkbox
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    form.text_if_sent("with_gaps"); // only the browser requires this checkbox
+    form.reject_unread_fields();
     std::optional<unclear_answer> unclear;
     const auto attempt = co_await ctx.db.transact([&](db::transaction& tx) {
         unclear = submit_own_attempt(tx, viewer.user_id, id);

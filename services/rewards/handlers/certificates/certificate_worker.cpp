@@ -72,7 +72,7 @@ async::task<void> enqueue_all_templates(db::pool& db)
     }
 }
 
-// A timer of its own, so that the number grows while the worker fails.
+// Runs on its own timer, so that the metric keeps growing while the worker is stuck.
 async::task<void> update_queue_lag_metric(db::pool& db)
 {
     const auto lag = co_await db.read_once(issuance_queue_lag);

@@ -33,7 +33,7 @@ constexpr pdf::box signature{500, 444, 200, 54};
 constexpr pdf::point seal{124, 146};
 constexpr double left = 272;
 constexpr double width = 498;
-constexpr images::limits signature_pixels{600, 162, 1024 * 1024}; // 216 to the inch
+constexpr images::limits signature_pixels{600, 162, 1024 * 1024}; // 216 dpi
 
 } // namespace paper_layout
 
@@ -112,8 +112,10 @@ void draw_side_panel(pdf::page& page, const certificate_document& document, cons
     draw_band_with_seal(page, band, seal);
     const auto code = images::make_qr_code(labels.url);
     page.draw_bit_matrix({68, 390, 112, 112}, code.is_black, code.side);
-    page.draw_text({34, 512, 180, 12}, labels.qr_label, {"DejaVu Serif 9px", white, 1, true});
-    page.draw_text({34, 526, 180, 12}, document.code, {"DejaVu Serif 9px", gold, 1, true});
+    page.draw_text(
+        {34, 512, 180, 12}, labels.qr_label, {.font = "DejaVu Serif 9px", .ink = white, .is_centred = true});
+    page.draw_text(
+        {34, 526, 180, 12}, document.code, {.font = "DejaVu Serif 9px", .ink = gold, .is_centred = true});
 }
 
 // The heights add up to less than the space above the signature, so no text can reach another.
@@ -121,7 +123,8 @@ void draw_main_text(pdf::page& page, const certificate_document& document, const
 {
     using namespace paper_layout;
     page.draw_text({left, 66, 340, 38}, document.school, {"DejaVu Serif 15px", navy});
-    page.draw_text({left, 126, width, 30}, labels.heading, {"DejaVu Serif 22px", dark_gold, 1, false, 7});
+    page.draw_text({left, 126, width, 30}, labels.heading,
+        {.font = "DejaVu Serif 22px", .ink = dark_gold, .spacing = 7});
     double y = 182;
     y += page.draw_text({left, y, width, 66}, document.name, {"DejaVu Serif 42px", navy}) + 12;
     page.fill_box({left, y, 64, 2}, gold);
@@ -209,7 +212,7 @@ nlohmann::json document_view_data(
 {
     const auto labels = localize_document_labels(translations, document, site_url);
     const auto code = images::make_qr_code(labels.url);
-    // The names differ from those of the frame (`school`, `name`, `title`, `lang`).
+    // The keys must differ from those of the site's page layout (`school`, `name`, `title`, `lang`).
     return {{"document_language", document.language}, {"document_school", document.school},
         {"heading", labels.heading}, {"holder", document.name},
         {"holder_step", font_size_step_for_length(document.name, {18, 25, 50, 110})},
@@ -255,7 +258,8 @@ std::string render_certificate_preview(
     page.draw_line({{240, 24}, {1176, 24}, {1176, 606}, {240, 606}}, gold, 2);
     draw_band_with_seal(page, {0, 0, 240, size.height}, {120, 315});
     page.draw_text({300, 62, 820, 44}, document.school, {"DejaVu Serif 30px", navy});
-    page.draw_text({300, 132, 820, 44}, labels.heading, {"DejaVu Serif 34px", dark_gold, 1, false, 10});
+    page.draw_text(
+        {300, 132, 820, 44}, labels.heading, {.font = "DejaVu Serif 34px", .ink = dark_gold, .spacing = 10});
     double y = 204;
     y += page.draw_text({300, y, 820, 104}, document.name, {"DejaVu Serif 72px", navy}) + 24;
     y += page.draw_text({300, y, 820, 66}, document.text, {"DejaVu Serif 28px", slate}) + 14;

@@ -22,8 +22,8 @@ nlohmann::json document_view_data(
     const texts::catalogue& translations, const certificate_document& document, const std::string& site_url);
 
 // The bytes of the PDF: one page of A4, landscape, and the same bytes for the same arguments. `signature_png` is the
-// image that document.signature names; empty: none. Takes milliseconds, so a handler calls it through context::pdf_threads.
-// Throws std::runtime_error when Cairo fails.
+// image that document.signature names; empty: none. Takes milliseconds, so a handler calls it through
+// context::pdf_threads. Throws std::runtime_error when Cairo fails.
 std::string render_certificate_pdf(const texts::catalogue& translations, const certificate_document& document,
     const std::string& site_url, std::string_view signature_png);
 

@@ -37,7 +37,8 @@ async::task<http::response> public_key_route(const context& ctx, http::request& 
         co_await ctx.db.transact([&](db::transaction& tx) { return find_public_key(tx, number); });
     if (!found)
         throw site::not_found("Key not found.", "number");
-    // A thief's credentials have ids that no revocation list knows. They fail only where the key is gone.
+    // Credentials signed with a stolen key are on no revocation list, so they fail verification only if the key is no
+    // longer served.
     if (found->compromised_at)
         co_return http::response::error(
             410, "gone", "This key was compromised. Its signatures cannot be trusted.");

@@ -35,7 +35,7 @@ http::response certificate_gone_response(const context& ctx, const visitor& view
 {
     const site::page_translator tr(ctx.pages, viewer);
     auto part = ctx.pages.message_page(tr.text(msg("This certificate no longer exists")), tr.text(reason),
-        site::home_path(tr.seen_by), tr.seen_by);
+        site::home_path(tr.page_reader), tr.page_reader);
     part.is_unlisted = true;
     return site::to_response(part, 410);
 }
@@ -56,7 +56,7 @@ async::task<http::response> erased_certificate_response(
 nlohmann::json certificate_details_data(
     const context& ctx, const certificate_document& document, const site::page_translator& tr)
 {
-    // The day that the document has.
+    // The date is formatted in the holder's time zone, as on the document.
     const texts::localizer holder_localizer(ctx.pages.translations(), {tr.language(), document.time_zone});
     nlohmann::json out{{"holder", document.name}, {"document_language", document.language},
         {"document_text", document.text}, {"document_title", document.title},
@@ -87,8 +87,8 @@ async::task<http::response> certificate_page(
     co_return co_await render_certificate_page(ctx, request, viewer, none);
 }
 
-// One thread renders all PDFs, and yields to the threads that serve pages. web-gateway lets a network have two
-// requests here, and all anonymous visitors eight, so a holder waits for a few documents at most.
+// One thread renders all PDFs, and yields to the threads that serve pages. web-gateway allows two concurrent requests
+// per client network here, and eight for all anonymous visitors, so a holder waits for a few documents at most.
 async::task<http::response> download_certificate_pdf(
     const context& ctx, http::request& request, const visitor& viewer)
 {
@@ -132,7 +132,7 @@ async::task<http::response> serve_certificate_preview(
     co_return out;
 }
 
-// The hash is the only key: a visitor who knows the hash has seen the document.
+// Needs no permission: a visitor who knows the hash has seen the document.
 async::task<http::response> serve_signature_image(const context& ctx, http::request& request, const visitor&)
 {
     auto png = co_await ctx.db.read_once(
@@ -170,7 +170,7 @@ async::task<http::response> handle_verify_certificate(
     nlohmann::json data;
     if (jws.find_first_not_of(" \t\r\n") == jws.npos) {
         data["error"] = tr.text(msg("Select the certificate file or paste its contents."));
-        co_return site::to_response(ctx.pages.render_content("certificate_check", data, tr.seen_by), 422);
+        co_return site::to_response(ctx.pages.render_content("certificate_check", data, tr.page_reader), 422);
     }
     const auto checked = co_await ctx.db.snapshot([&](db::transaction& tx) { return verify_jws(tx, jws); });
     data["verdict"][std::string(base::name_of(checked.verdict))] = true;
@@ -180,7 +180,7 @@ async::task<http::response> handle_verify_certificate(
         data["withdrawn_on"] = tr.format_day(*checked.found->revoked_at);
     if (checked.found && checked.found->shared_at)
         data["page"] = certificate_path(checked.found->code);
-    co_return site::to_response(ctx.pages.render_content("certificate_check", data, tr.seen_by));
+    co_return site::to_response(ctx.pages.render_content("certificate_check", data, tr.page_reader));
 }
 
 } // namespace
@@ -207,8 +207,8 @@ async::task<http::response> render_certificate_page(
         {"facts", certificate_details_data(ctx, document, tr)},
         {"withdrawn_on", certificate.revoked_at ? tr.format_day(*certificate.revoked_at) : ""},
         {"is_shared", certificate.shared_at.has_value()}, {"version", certificate.version},
-        {"replaces", certificate.version > 1}, {"credential", credential_path(certificate.code)},
-        {"pdf", certificate_pdf_path(certificate.code)}, {"study", checked.course_links}};
+        {"is_reissued", certificate.version > 1}, {"credential", credential_path(certificate.code)},
+        {"pdf", certificate_pdf_path(certificate.code)}, {"course_links", checked.course_links}};
     data["verdict"][std::string(base::name_of(checked.verdict))] = true;
     if (checked.verdict == authenticity::genuine)
         data["paper"] = document_view_data(ctx.pages.translations(), document, ctx.site_url);
@@ -219,7 +219,7 @@ async::task<http::response> render_certificate_page(
             own["then"][share_method] =
                 certificate.shared_at && !certificate.revoked_at && request.query.get("then") == share_method;
     }
-    auto part = ctx.pages.render_content("certificate", data, tr.seen_by);
+    auto part = ctx.pages.render_content("certificate", data, tr.page_reader);
     part.is_unlisted = true;
     part.summary = certificate.revoked_at
                        ? tr.text(msg("This certificate has been revoked"))

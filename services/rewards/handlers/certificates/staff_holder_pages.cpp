@@ -113,7 +113,7 @@ nlohmann::json holder_overview_data(const site::page_translator& tr, const visit
 {
     const auto course_rights = site::rights_of(viewer, site::right::course);
     nlohmann::json out{
-        {"no_template", list.templates.empty()}, {"may_template", course_rights.can_edit_any()}};
+        {"no_template", list.templates.empty()}, {"may_create_template", course_rights.can_edit_any()}};
     holder_counts sum;
     for (const auto& definition : list.templates) {
         const auto at = std::ranges::find(list.counts, definition.template_id, &holder_counts::template_id);
@@ -178,7 +178,7 @@ async::task<http::response> holder_list_page(
     for (const auto& row : list.rows)
         list.links.add_to(data["holders"].emplace_back(holder_row_data(ctx, tr, row)), row.user_id,
             site::name_or_email(row.name, row.email));
-    data["nobody"] = list.rows.empty();
+    data["is_list_empty"] = list.rows.empty();
     if (site::rights_of(viewer, site::right::exports).is_staff())
         data["csv"] = "/admin/rewards/csv" + query;
     co_return render_with_certificates_tab(ctx, viewer, "certificate_holders", std::move(data));
@@ -247,7 +247,7 @@ async::task<http::response> render_holder_details(
     const site::page_translator tr(ctx.pages, viewer);
     auto data = holder_row_data(ctx, tr, row);
     data.update({{"error", error}, {"holder_name", row.name}, {"is_shared", row.is_shared},
-        {"is_refunded", details.is_refunded()}, {"why", row.revocation_reason.value_or("")},
+        {"is_refunded", details.is_refunded()}, {"revocation_reason", row.revocation_reason.value_or("")},
         {"may_change",
             std::ranges::all_of(row.courses, [&](auto course) { return rights.can_edit(course); })}});
     links.add_to(data, row.user_id, site::name_or_email("", row.email));
@@ -268,15 +268,15 @@ async::task<http::response> holder_details_page(
     return render_holder_details(ctx, viewer, site::path_uuid(request, "id"), "");
 }
 
-// A crash before COMMIT changes nothing, and so does a form that is sent again.
+// One transaction. Idempotent, so the form may be resent after a crash.
 async::task<http::response> handle_certificate_action(
     const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     const auto field = certificate_action_field(request);
-    auto f = site::submitted_form(request);
-    const auto field_value = field.empty() ? field : f.text(field.c_str());
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto field_value = field.empty() ? field : form.text(field.c_str());
+    form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const auto error =
         co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {

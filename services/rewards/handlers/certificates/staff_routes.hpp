@@ -32,7 +32,8 @@ void apply_certificate_action(db::transaction& tx, const context& ctx, const vis
     const std::string& field_value);
 
 // Gives the template the image in `file` as its signature; an empty `file` removes the signature. Only the pixels are
-// kept. Throws site::request_error naming "picture", or as lock_own_template(); async::busy. One transaction writes.
+// kept. Throws site::request_error naming "picture", or as lock_own_template(), or async::busy if too many images are
+// being converted.
 async::task<void> update_signature_image(
     const context& ctx, const visitor& viewer, site::actor by, base::uuid template_id, std::string file);
 

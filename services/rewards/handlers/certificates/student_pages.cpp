@@ -29,7 +29,7 @@ nlohmann::json requirement_checklist(const pending_certificate& pending, const s
     bool has_next = false;
     const auto add = [&](const std::string& label, const std::string& facts, bool is_done,
                          const std::string& path, std::string_view button) {
-        out.push_back({{"what", label}, {"facts", facts}, {"is_done", is_done}, {"path", path},
+        out.push_back({{"requirement", label}, {"facts", facts}, {"is_done", is_done}, {"path", path},
             {"button", is_done || has_next ? std::string() : tr.text(button)}});
         has_next = has_next || !is_done;
     };
@@ -92,10 +92,10 @@ async::task<http::response> render_own_certificates(
             {"document_title", pending.for_template.title}, {"steps", requirement_checklist(pending, tr)},
             {"code", pending.code.value_or("")}, {"asks_name", asks_name},
             {"typed", is_refused ? error.value : ""}, {"error", is_refused ? error.error : ""},
-            {"is_coming", pending.missing.empty()}, {"is_second", is_second}});
+            {"is_being_issued", pending.missing.empty()}, {"is_second", is_second}});
     }
     co_return site::to_response(
-        ctx.pages.render_content("certificates", data, tr.seen_by), error.error.empty() ? 200 : 422);
+        ctx.pages.render_content("certificates", data, tr.page_reader), error.error.empty() ? 200 : 422);
 }
 
 async::task<http::response> own_certificates_page(
@@ -126,9 +126,9 @@ async::task<http::response> share_own_certificate(
 async::task<http::response> handle_set_holder_name(
     const context& ctx, http::request& request, const visitor& viewer)
 {
-    auto f = site::submitted_form(request);
-    rejected_name error{f.text("name")};
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    rejected_name error{form.text("name")};
+    form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     certificate certificate;
     error.error =
@@ -181,7 +181,8 @@ nlohmann::json holder_actions_data(const context& ctx, const certificate& certif
     const auto share_text = tr.text(msg("My certificate: “{title}”"), {{"title", document.title}});
     return {{"code", certificate.code}, {"url", url}, {"is_shared", certificate.shared_at.has_value()},
         {"in_app", viewer.is_in_mini_app()}, {"pdf", certificate_pdf_path(certificate.code)},
-        {"linkedin", linkedin_add_certificate_url(document, ctx.site_url)}, {"news", share_text + " " + url},
+        {"linkedin", linkedin_add_certificate_url(document, ctx.site_url)},
+        {"share_text", share_text + " " + url},
         {"share_link", "https://t.me/share/url?url=" + base::percent_encode(url) +
                            "&text=" + base::percent_encode(share_text)},
         {"may_correct", !certificate.is_name_corrected},

@@ -38,7 +38,7 @@ struct template_form_values
 {
     std::string title, text, language, signer, signer_role, exam_id;
     std::string notifies; // "on": students who have finished already get a notification
-    std::string counted;  // how many certificates the page has announced
+    std::string counted;  // the number of new certificates that the page showed
     std::string is_sold;  // "on"
     std::vector<std::int64_t> courses;
 };
@@ -60,8 +60,8 @@ std::optional<template_form_values> parse_template_query(const http::request& re
     const auto mark = request.target.find('?');
     if (mark == std::string::npos)
         return std::nullopt;
-    auto f = site::form::parse(std::string_view(request.target).substr(mark + 1));
-    return read_template_form(f);
+    auto form = site::form::parse(std::string_view(request.target).substr(mark + 1));
+    return read_template_form(form);
 }
 
 std::string template_form_query_string(const template_form_values& values)
@@ -79,10 +79,16 @@ std::string template_form_query_string(const template_form_values& values)
 template_form_values template_to_form_values(
     db::transaction& tx, const context& ctx, const certificate_template& saved)
 {
-    return {saved.title == default_certificate_title(tx, saved) ? "" : saved.title,
-        saved.text == default_certificate_text(ctx.pages.translations(), saved) ? "" : saved.text,
-        saved.language, saved.signer, saved.signer_role, saved.exam_id ? base::to_string(*saved.exam_id) : "",
-        "", "", saved.is_sold ? "on" : "", saved.courses};
+    return {.title = saved.title == default_certificate_title(tx, saved) ? "" : saved.title,
+        .text = saved.text == default_certificate_text(ctx.pages.translations(), saved) ? "" : saved.text,
+        .language = saved.language,
+        .signer = saved.signer,
+        .signer_role = saved.signer_role,
+        .exam_id = saved.exam_id ? base::to_string(*saved.exam_id) : "",
+        .notifies = "",
+        .counted = "",
+        .is_sold = saved.is_sold ? "on" : "",
+        .courses = saved.courses};
 }
 
 certificate_template parse_template_form(db::transaction& tx, const context& ctx, const visitor& viewer,
@@ -109,7 +115,7 @@ certificate_template blank_template(const base::uuid& template_id)
     return out;
 }
 
-// What the form would give.
+// The document and the forecast that would result from saving the form.
 struct template_preview
 {
     certificate_template proposed;
@@ -147,10 +153,10 @@ struct template_view
     bool is_unused = false;
 };
 
-// Without `sent` the template must exist. Throws site::request_error for a wrong form, unless `is_wrong` says that it
-// is.
+// Without `sent` the template must exist. Throws site::request_error for an invalid form. With `is_invalid` the form is
+// not parsed, and there is no preview.
 template_view load_template_view(db::transaction& tx, const context& ctx, const visitor& viewer,
-    const base::uuid& id, const std::optional<template_form_values>& sent, bool is_wrong)
+    const base::uuid& id, const std::optional<template_form_values>& sent, bool is_invalid)
 {
     const auto rights = site::rights_of(viewer);
     template_view out;
@@ -165,7 +171,7 @@ template_view load_template_view(db::transaction& tx, const context& ctx, const 
     out.is_unused = out.saved && is_unused_template(tx, id);
     if (!sent)
         out.preview = build_template_preview(tx, ctx, viewer, *out.saved);
-    else if (!is_wrong && !out.courses.empty())
+    else if (!is_invalid && !out.courses.empty())
         out.preview = build_template_preview(tx, ctx, viewer,
             parse_template_form(tx, ctx, viewer, out.saved.value_or(blank_template(id)), *sent));
     return out;
@@ -182,19 +188,20 @@ nlohmann::json issuance_forecast_data(const site::page_translator& tr, const tem
     nlohmann::json out{
         {"offers_notification", is_undecided && issued_count > 0}, {"lines", nlohmann::json::array()}};
     if (!is_undecided)
-        out["gives"] = issued_count == 0 ? ""
-                                         : tr.plural(msg("{n} certificate is being issued."),
-                                               msg("{n} certificates are being issued."), issued_count);
+        out["issuance_summary"] = issued_count == 0
+                                      ? ""
+                                      : tr.plural(msg("{n} certificate is being issued."),
+                                            msg("{n} certificates are being issued."), issued_count);
     else if (issued_count == 0)
-        out["gives"] = tr.text(
+        out["issuance_summary"] = tr.text(
             is_enabled
                 ? msg("This change will not issue any certificates now.")
                 : msg("No one is eligible yet. Students will receive it automatically on completion."));
     else if (is_enabled)
-        out["gives"] = tr.plural(msg("Saving this change issues {n} certificate now."),
+        out["issuance_summary"] = tr.plural(msg("Saving this change issues {n} certificate now."),
             msg("Saving this change issues {n} certificates now."), issued_count);
     else
-        out["gives"] = tr.plural(msg("Enabling it issues {n} certificate now."),
+        out["issuance_summary"] = tr.plural(msg("Enabling it issues {n} certificate now."),
             msg("Enabling it issues {n} certificates now."), issued_count);
     const auto add = [&](int count, std::string_view label) {
         if (count > 0)
@@ -248,7 +255,8 @@ http::response render_template_view(const context& ctx, const visitor& viewer, c
                        std::ranges::all_of(view.values.courses,
                            [&](auto course_id) { return sales_rights.can_edit(course_id); });
     if (view.saved)
-        data["sale"] = sale_status_data(view.offer, viewer, view.saved->courses.front(), true);
+        data["sale"] =
+            sale_status_data(view.offer, viewer, view.saved->courses.front(), /*is_required=*/true);
     if (const auto& preview = view.preview)
         data.update({{"paper", document_view_data(ctx.pages.translations(), preview->sample, ctx.site_url)},
             {"forecast", issuance_forecast_data(tr, view)},
@@ -333,9 +341,9 @@ async::task<http::response> handle_save_template(
     const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request);
-    const auto intent = f.text_or("intent", "save");
-    const auto values = read_template_form(f);
+    auto form = site::submitted_form(request);
+    const auto intent = form.text_or("intent", "save");
+    const auto values = read_template_form(form);
     const auto by = viewer.as_actor(request);
     bool is_saved = false;
     const auto error =
@@ -365,7 +373,7 @@ async::task<http::response> download_sample_pdf(
     const auto sent = parse_template_query(request);
     std::string signature;
     const auto sample = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto view = load_template_view(tx, ctx, viewer, id, sent, false);
+        const auto view = load_template_view(tx, ctx, viewer, id, sent, /*is_invalid=*/false);
         if (!view.preview)
             throw site::not_found("Certificate template not found.", "id");
         if (const auto& key = view.preview->sample.signature)
@@ -431,7 +439,7 @@ async::task<void> update_signature_image(
 {
     co_await ctx.db.transact([&](db::transaction& tx) {
         lock_own_template(tx, site::rights_of(viewer), template_id);
-    }); // nothing is decoded for somebody else's template
+    }); // checks the permission before the image is decoded
     std::string png;
     if (!file.empty())
         png = co_await site::reencode_image(viewer.user_id, signature_field, std::move(file));

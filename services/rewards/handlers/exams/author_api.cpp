@@ -23,7 +23,7 @@ namespace {
 using exam_query = std::function<nlohmann::json(db::transaction&, const exam&)>;
 using exam_mutation = std::function<site::stored_response(db::transaction&, const site::actor&, const exam&)>;
 
-// Both work on the exam that the path names, for its own staff.
+// This function and the next load the exam that the path names, and require permission to edit it.
 async::task<http::response> run_exam_query(
     const context& ctx, http::request& request, const visitor& viewer, exam_query read)
 {
@@ -49,8 +49,9 @@ exam apply_exam_settings(exam exam, site::body_reader& body)
     const auto title =
         exam.title.empty() ? body.text("title") : body.optional_text("title").value_or(exam.title);
     exam.title = site::validate_line(title, "title", max_exam_title_length, 1);
-    for (const auto& s : exam_settings)
-        exam.*s.member = body.optional_integer(s.name, s.min_value, s.max_value).value_or(exam.*s.member);
+    for (const auto& setting : exam_settings)
+        exam.*setting.member = body.optional_integer(setting.name, setting.min_value, setting.max_value)
+                                   .value_or(exam.*setting.member);
     body.reject_unread_fields();
     return exam;
 }

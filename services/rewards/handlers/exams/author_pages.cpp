@@ -135,8 +135,8 @@ void add_exam_rules_summary(nlohmann::json& data, const site::page_translator& t
                        exam.attempt_count > 1;
     data["is_empty"] = exam.question_count == 0;
     data["settings"] = site::json_of(exam);
-    for (const auto& s : exam_settings)
-        data["max"][s.name] = s.max_value;
+    for (const auto& setting : exam_settings)
+        data["max"][setting.name] = setting.max_value;
 }
 
 async::task<http::response> render_admin_exam(
@@ -153,7 +153,8 @@ async::task<http::response> render_admin_exam(
             {"sees_participants", rights_of(viewer, site::right::students).can_view(exam.course_id)},
             {"course_title", site::find_course_title(
                                  site::course_titles(tx, std::vector{exam.course_id}), exam.course_id)}});
-        out["sale"] = sale_status_data(find_best_product_for_item(tx, id), viewer, exam.course_id, false);
+        out["sale"] = sale_status_data(
+            find_best_product_for_item(tx, id), viewer, exam.course_id, /*is_required=*/false);
         if (added > 0)
             out["added"] = tr.plural(msg("{n} question added."), msg("{n} questions added."), added);
         for (const auto& definition : list_templates(tx))
@@ -186,9 +187,9 @@ async::task<http::response> handle_save_exam_settings(
             auto form = site::submitted_form(request);
             auto desired = exam;
             desired.title = site::validate_line(form.text("title"), "title", max_exam_title_length, 1);
-            for (const auto& s : exam_settings)
-                desired.*s.member = static_cast<int>(
-                    site::validate_number(form.text(s.name), s.name, s.min_value, s.max_value));
+            for (const auto& setting : exam_settings)
+                desired.*setting.member = static_cast<int>(site::validate_number(
+                    form.text(setting.name), setting.name, setting.min_value, setting.max_value));
             form.reject_unread_fields();
             update_exam_settings(tx, by, viewer, exam, desired);
         }));

@@ -56,7 +56,7 @@ void add_import_preview(
         {"has_bad", data.contains("bad")}});
     if (const auto duplicate_count = std::ranges::count(parsed.drafts, true, &question_draft::is_duplicate);
         duplicate_count > 0)
-        data["known"] = tr.plural(
+        data["duplicates_notice"] = tr.plural(
             msg("{n} duplicate question skipped."), msg("{n} duplicate questions skipped."), duplicate_count);
     if (data.contains("good"))
         data["take"] = tr.plural(msg("Add {n} question"), msg("Add {n} questions"), std::ssize(data["good"]));
@@ -66,9 +66,9 @@ async::task<http::response> render_paste_form(
     const context& ctx, const visitor& viewer, base::uuid id, std::string error)
 {
     const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto e = load_editable_exam(tx, rights_of(viewer), id);
-        auto out = exam_page_data(e, error);
-        out["lesson_options"] = lesson_options_data(tx, e, std::nullopt);
+        const auto edited_exam = load_editable_exam(tx, rights_of(viewer), id);
+        auto out = exam_page_data(edited_exam, error);
+        out["lesson_options"] = lesson_options_data(tx, edited_exam, std::nullopt);
         return out;
     });
     co_return render_exam_staff_page(ctx, viewer, "admin_exam_paste", data);
@@ -113,7 +113,7 @@ async::task<http::response> handle_paste_questions(
                     return;
                 data["added"] = ctx.pages.text(
                     viewer.language, msg("{n} question added."), msg("{n} questions added."), added);
-                // For the lines of the shorter text.
+                // Parses the remaining text again, so that the errors have its line numbers.
                 parsed = parse_questions(text, true_false).value.value_or(parsed_questions());
             }
             mark_duplicates(parsed.drafts, list_questions(tx, id));
@@ -161,9 +161,9 @@ async::task<http::response> render_stepik_import(
     const context& ctx, const visitor& viewer, base::uuid id, std::string error)
 {
     const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto e = load_editable_exam(tx, rights_of(viewer), id);
-        const auto offer = load_importable_steps(tx, e);
-        auto out = exam_page_data(e, error);
+        const auto edited_exam = load_editable_exam(tx, rights_of(viewer), id);
+        const auto offer = load_importable_steps(tx, edited_exam);
+        auto out = exam_page_data(edited_exam, error);
         out["is_" + std::string(base::name_of(offer.state))] = true;
         add_importable_steps(out, ctx, viewer, offer);
         return out;

@@ -138,9 +138,9 @@ async::task<http::response> handle_delete_question(
     std::string path;
     const auto error =
         co_await catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
-            const auto e = lock_editable_exam(tx, rights_of(viewer), exam_id);
-            path = admin_exam_path(e);
-            delete_question(tx, by, e, id);
+            const auto edited_exam = lock_editable_exam(tx, rights_of(viewer), exam_id);
+            path = admin_exam_path(edited_exam);
+            delete_question(tx, by, edited_exam, id);
         }));
     if (!error.empty())
         co_return co_await render_question_form(ctx, request, viewer, error);

@@ -16,7 +16,7 @@ namespace {
 
 constexpr int results_per_page = 50;
 
-// Names the part of the list: one student's row, to which the search leads, or a page.
+// The query string that selects either one student's row (the staff's search links to it) or a page of the list.
 std::string list_query(const std::optional<base::uuid>& student, int skip)
 {
     return student ? "?student=" + base::to_string(*student)
@@ -42,18 +42,18 @@ async::task<http::response> render_exam_results(
             {"next", site::drop_extra_row(participants, results_per_page)
                          ? list_query(student, skip + results_per_page)
                          : ""},
-            {"edits", rights_of(viewer, site::right::course).can_edit(exam.course_id)}});
+            {"may_edit", rights_of(viewer, site::right::course).can_edit(exam.course_id)}});
         out["audience_actions"] = site::audience_actions(tx, viewer, "exam_takers:" + base::to_string(id));
         for (const auto& participant : participants) {
             auto line = site::json_of(participant);
-            line.update({{"who", !participant.name.empty()
-                                     ? participant.name
-                                     : participant.email.value_or(tr.text(texts::msg("Student")))},
+            line.update({{"student_name", !participant.name.empty()
+                                              ? participant.name
+                                              : participant.email.value_or(tr.text(texts::msg("Student")))},
                 {"email", participant.name.empty() ? "" : participant.email.value_or("")},
                 {"day", tr.format_time(participant.last_started_at)},
                 {"best", participant.best_percent ? std::to_string(*participant.best_percent) : ""},
-                {"may_give", rights.can_edit(exam.course_id) && !participant.is_passed &&
-                                 !participant.has_open_attempt},
+                {"may_grant_attempt", rights.can_edit(exam.course_id) && !participant.is_passed &&
+                                          !participant.has_open_attempt},
                 {"once", base::to_string(base::new_uuid())}});
             out["participants"].push_back(std::move(line));
         }
@@ -73,9 +73,9 @@ async::task<http::response> handle_grant_attempt(
 {
     const auto id = site::path_uuid(request, "id");
     const auto user_id = site::path_uuid(request, "user");
-    auto f = site::submitted_form(request);
-    const auto call = site::form_idempotency_key(viewer, request, f);
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto call = site::form_idempotency_key(viewer, request, form);
+    form.reject_unread_fields();
     site::query_reader query(request);
     const auto back_url = "/participants" +
                           list_query(query.text("student", site::validate_uuid), query.offset()) +

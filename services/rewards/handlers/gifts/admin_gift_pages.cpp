@@ -127,23 +127,23 @@ nlohmann::json approval_form_data(const site::page_translator& tr, const planner
         ++selected_count;
         stars += decision.chosen_gift->stars;
         labels.insert(format_gift_label(tr, *decision.chosen_gift));
-        out["ticks"].push_back({{"label", format_gift_label(tr, *decision.chosen_gift)},
+        out["recipients"].push_back({{"label", format_gift_label(tr, *decision.chosen_gift)},
             {"input", "for-" + occasion.id + "_" + decision.chosen_gift->gift_id + "_" +
                           std::to_string(decision.chosen_gift->stars)}});
-        links.add_to(out["ticks"].back(), occasion.user_id, occasion_label(tr, occasion));
+        links.add_to(out["recipients"].back(), occasion.user_id, occasion_label(tr, occasion));
     }
     if (selected_count == 0)
         return out;
-    const auto in_all = tr.number(stars);
+    const auto total_stars = tr.number(stars);
     out["heading"] = rule.occasion == occasion_kind::new_gift
                          ? tr.plural(msg("{n} new gift"), msg("{n} new gifts"), selected_count)
                          : tr.plural(msg("{n} student completed a course"),
                                msg("{n} students completed a course"), selected_count);
     out["send_label"] =
-        labels.size() > 1 || rule.channel ? tr.text(msg("Send for {stars} ⭐"), {{"stars", in_all}})
+        labels.size() > 1 || rule.channel ? tr.text(msg("Send for {stars} ⭐"), {{"stars", total_stars}})
         : selected_count == 1             ? tr.text(msg("Send {gift}"), {{"gift", *labels.begin()}})
                                           : tr.text(msg("Send {gift} to each"), {{"gift", *labels.begin()}});
-    out["in_all"] = in_all;
+    out["in_all"] = total_stars;
     out["is_long"] = selected_count > 5;
     out["is_mixed"] = labels.size() > 1;
     out["rule_id"] = rule.rule_id.is_nil() ? "" : base::to_string(rule.rule_id);
@@ -189,9 +189,9 @@ void add_gift_plan_data(
         }
     data["reasons"] = skip_reasons_data(tr, planning, run, run.rules.size() - 1, view.links);
     data["has_reasons"] = !data["reasons"].empty();
-    data["has_strangers"] = std::ranges::any_of(run.decisions,
+    data["has_students_without_bot"] = std::ranges::any_of(run.decisions,
         [](const decision& d) { return d.skip_reason == reason{reason_code::no_chat_with_bot}; });
-    data["nobody_waits"] = !data.contains("offers") && data["reasons"].empty();
+    data["has_no_pending_gifts"] = !data.contains("offers") && data["reasons"].empty();
     data["purchases"] = purchase_rows(tr, view.latest, view.links);
     data["has_purchases"] = !view.latest.empty();
     data["catalogue"] = catalog_rows(tr, view, run.rules.back());
@@ -209,12 +209,12 @@ page_response render_gifts_page(const context& ctx, const visitor& viewer, gifts
     const auto view = co_await ctx.db.snapshot(
         [&](db::transaction& tx) { return load_gifts_view(tx, ctx, viewer, request); });
     const site::page_translator tr(ctx.pages, viewer);
-    nlohmann::json data{{"fault", request.error}, {"has_any_bot", view.has_any_bot},
+    nlohmann::json data{{"error", request.error}, {"has_any_bot", view.has_any_bot},
         {"has_bots", view.bots.size() > 1},
         {"typed_text",
             request.entered_text.value_or(tr.text(msg("Congratulations on completing the course!")))}};
     if (request.requested_count)
-        data["given"] =
+        data["sending_notice"] =
             tr.plural(msg("Sending {n} gift."), msg("Sending {n} gifts."), *request.requested_count);
     if (view.selected_bot) {
         for (const auto& b : view.bots)

@@ -1,5 +1,5 @@
-// The JSON API of gifts (openapi.yaml). A key may send pending gifts, at prices that it names. Only a person with a
-// fresh sign-in makes a rule automatic, so no route here does.
+// The JSON API of gifts (openapi.yaml). An API key may send pending gifts, at prices that it names. Only a person with
+// a fresh sign-in makes a rule automatic, so no route here does.
 #include "handlers/gifts/routes.hpp"
 #include "storage/gifts/catalog_tracking.hpp"
 #include "storage/gifts/planner_queries.hpp"
@@ -92,8 +92,8 @@ api_response list_bots_route(const context& ctx, http::request& request, const v
         for (const auto& app : list_own_bots(tx, site::rights_of(viewer))) {
             const auto planning = load_planner_input(tx, app, ctx.gift_stars_a_day);
             auto rules = nlohmann::json::array();
-            for (const auto& r : planning.rules)
-                rules.push_back(rule_json(r));
+            for (const auto& gift_rule : planning.rules)
+                rules.push_back(rule_json(gift_rule));
             out["bots"].push_back({{"bot", app.name}, {"username", app.username}, {"courses", app.courses},
                 {"balance", site::json_of(planning.snapshot.balance)},
                 {"refund_reserve_stars", planning.snapshot.reserve},
@@ -211,8 +211,8 @@ api_response delete_rule_route(const context& ctx, http::request& request, const
     const auto id = site::path_uuid(request, "id");
     const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        const auto [b, r] = load_own_rule(tx, site::rights_of(viewer), id);
-        delete_rule(tx, by, b, r);
+        const auto [owning_bot, gift_rule] = load_own_rule(tx, site::rights_of(viewer), id);
+        delete_rule(tx, by, owning_bot, gift_rule);
         return site::stored_response{204, ""};
     });
 }

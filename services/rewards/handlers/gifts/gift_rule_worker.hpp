@@ -1,4 +1,5 @@
-// Runs process_bot_gifts() for every bot: each minute, and at once when an event or a page says that something has changed.
+// Runs process_bot_gifts() for every bot: each minute, and at once when an event or a page says that something has
+// changed.
 #pragma once
 
 #include "coursegate/async/background_loop.hpp"

@@ -16,7 +16,7 @@ http::response render_admin_page(
     part.is_wide = true;
     if (data.contains("catalogue"))
         part.scripts = {ctx.pages.asset_path("gifts.js")};
-    return site::to_response(part, data.value("fault", "").empty() ? 200 : 422);
+    return site::to_response(part, data.value("error", "").empty() ? 200 : 422);
 }
 
 std::string admin_page_path(const bot& app)
@@ -80,7 +80,8 @@ nlohmann::json skip_reasons_data(const texts::localizer& tr, const planner_input
     for (const auto& decision : run.decisions) {
         if (decision.rule != ordinal || !decision.skip_reason)
             continue;
-        // Manual sending is not a rule that somebody made: earlier graduates are merely too long ago.
+        // Manual sending has no creation date, so `before_rule` only means that the student finished too long ago. Such
+        // students are not listed.
         if (!run.rules[ordinal].rule_id.is_nil() || decision.skip_reason->code != reason_code::before_rule)
             by_sentence[translate(tr, describe_skip_reason(*decision.skip_reason))].push_back(
                 &planning.occasions[decision.occasion]);

@@ -16,7 +16,7 @@ namespace coursegate::rewards::gifts {
 
 using page_response = async::task<http::response>;
 
-// A page of the admin area. With `data["fault"]` the status is 422.
+// A page of the admin area. With `data["error"]` the status is 422.
 http::response render_admin_page(
     const context& ctx, const visitor& viewer, std::string_view page, nlohmann::json data);
 

@@ -119,9 +119,9 @@ rule_view load_rule_view(
     out.planning = load_planner_input(tx, out.for_bot, ctx.gift_stars_a_day);
     out.links = {tx, viewer, out.planning.occasions, &occasion::user_id};
     out.courses = site::course_titles(tx, out.for_bot.courses);
-    for (const auto& r : out.planning.rules)
-        if (r.rule_id == request.rule_id)
-            out.saved = r;
+    for (const auto& gift_rule : out.planning.rules)
+        if (gift_rule.rule_id == request.rule_id)
+            out.saved = gift_rule;
     out.displayed =
         out.saved.value_or(suggested_rule({ctx.pages, viewer}, out.for_bot, out.planning.snapshot));
     if (request.sent && !request.error.empty())
@@ -160,7 +160,7 @@ void add_saved_rule_data(nlohmann::json& data, const site::page_translator& tr, 
     data["saved"] = {{"state", rule_status_text(tr, rule)}, {"version", rule.version},
         {"is_stopped", rule.stop_reason.has_value()},
         {"can_be_automatic", rule.stop_reason || rule.requires_approval},
-        {"can_ask", rule.stop_reason || !rule.requires_approval},
+        {"can_require_approval", rule.stop_reason || !rule.requires_approval},
         {"spent", tr.number(planning.spent.stars_spent_by_rule(rule.rule_id, base::time_point::min()))}};
 }
 
@@ -170,13 +170,13 @@ page_response render_rule_page(const context& ctx, const visitor& viewer, rule_r
         [&](db::transaction& tx) { return load_rule_view(tx, ctx, viewer, request); });
     const site::page_translator tr(ctx.pages, viewer);
     const auto values = request.sent.value_or(rule_to_form_values(view.displayed));
-    nlohmann::json data{{"typed", site::json_of(values)}, {"fault", request.error},
+    nlohmann::json data{{"typed", site::json_of(values)}, {"error", request.error},
         {"bot_path", admin_page_path(view.for_bot)},
         {"action", admin_page_path(rule{.rule_id = request.rule_id})}, {"heading", tr.text(msg("New rule"))},
         {"is_for_new_gift", base::find_enum<occasion_kind>(values.occasion) == occasion_kind::new_gift},
         {"balance", format_star_balance(tr, view.planning.snapshot)},
         {"has_more", values.gift_id.empty() || !values.channel.empty()},
-        {"is_tried", request.sent.has_value()}};
+        {"is_trial_run", request.sent.has_value()}};
     for (const auto& c : view.courses)
         data["courses"].push_back({{"id", c.course_id}, {"course_title", c.title},
             {"is_chosen", values.course_id == std::to_string(c.course_id)}});
@@ -190,7 +190,7 @@ page_response render_rule_page(const context& ctx, const visitor& viewer, rule_r
             {"is_chosen", values.gift_id == value_of(g)}});
     data["by_ranges"] = values.gift_id.empty();
     if (view.backtest_result)
-        data["past"] = backtest_result_data(tr, view.displayed, *view.backtest_result);
+        data["backtest"] = backtest_result_data(tr, view.displayed, *view.backtest_result);
     if (view.saved)
         add_saved_rule_data(data, tr, view.planning, *view.saved, view.links);
     co_return render_admin_page(ctx, viewer, "gift_rule", std::move(data));
@@ -242,9 +242,10 @@ page_response handle_save_rule(const context& ctx, http::request& request, const
 page_response handle_set_approval_mode(const context& ctx, http::request& request, const visitor& viewer)
 {
     rule_request page_request{site::path_uuid(request, "id")};
-    auto f = site::submitted_form(request);
-    const auto version = static_cast<int>(site::validate_number(f.text("version"), "version", 1, max_stars));
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto version =
+        static_cast<int>(site::validate_number(form.text("version"), "version", 1, max_stars));
+    form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     page_request.error =
         co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
@@ -264,9 +265,9 @@ page_response handle_delete_rule(const context& ctx, http::request& request, con
     site::submitted_form(request).reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const auto next = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto [b, r] = load_own_rule(tx, site::rights_of(viewer), id);
-        delete_rule(tx, by, b, r);
-        return admin_page_path(b);
+        const auto [owning_bot, gift_rule] = load_own_rule(tx, site::rights_of(viewer), id);
+        delete_rule(tx, by, owning_bot, gift_rule);
+        return admin_page_path(owning_bot);
     });
     co_return http::response::redirect(next);
 }

@@ -24,9 +24,9 @@ using texts::msg;
 // The answer of a form whose only field, `name`, is "yes" or "no".
 bool parse_yes_no_form(http::request& request, const char* name)
 {
-    auto f = site::submitted_form(request);
-    const auto text = site::validate_one_of(f.text(name), name, {"yes", "no"});
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto text = site::validate_one_of(form.text(name), name, {"yes", "no"});
+    form.reject_unread_fields();
     return text == "yes";
 }
 
@@ -59,7 +59,7 @@ async::task<http::response> leaderboard_page(const context& ctx, http::request&,
     nlohmann::json data{{"none", ranks.empty()}};
     for (const auto& rank : ranks) {
         auto item = site::json_of(rank);
-        item["has_place"] = rank.rank.has_value();
+        item["has_rank"] = rank.rank.has_value();
         item["has_medals"] = !rank.medals.empty();
         item["all_points"] = tr.number(rank.points);
         data["courses"].push_back(std::move(item));
@@ -86,7 +86,7 @@ async::task<http::response> leaderboard_settings_page(
     for (const auto& leaderboard : leaderboards) {
         auto item = site::json_of(leaderboard);
         if (leaderboard.ranked_student_count > 0)
-            item["how_many"] = tr.plural(msg("{n} student ranked this month"),
+            item["ranked_count_text"] = tr.plural(msg("{n} student ranked this month"),
                 msg("{n} students ranked this month"), leaderboard.ranked_student_count);
         data["courses"].push_back(std::move(item));
     }

@@ -10,7 +10,7 @@
 namespace coursegate::rewards {
 namespace {
 
-constexpr int max_batches_per_tick = 10; // so that a tick ends, and the daemon stays ready, in a large school
+constexpr int max_batches_per_tick = 10; // a longer tick would fail the readiness check
 
 struct points_change_handler
 {

@@ -35,8 +35,8 @@ language sql immutable as $$
         then moment - greatest(started_at, heartbeat_at) else interval '0' end
 $$;
 
--- Attempts with an outage counted that no heartbeat has ended yet. So an answer that comes before the first heartbeat
--- is in time.
+-- The attempts, with a still ongoing outage added to `ends_at`. So an answer that arrives after an outage, but before
+-- the next heartbeat, is in time.
 create or replace view timed_attempts as
     select s.attempt_id, s.exam_id, s.user_id, s.is_preview, s.started_at, t.ends_at, s.submitted_at,
         s.submitted_at is null and statement_timestamp() <= t.ends_at + interval '5 seconds' as is_open,

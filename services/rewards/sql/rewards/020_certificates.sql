@@ -12,7 +12,7 @@ create or replace function erase_certificates(ids uuid[]) returns void language 
     insert into rewards.erased_codes select code, state = 'withdrawn' from gone where version > 0 on conflict do nothing
 $$;
 
--- A refund is no sanction: the certificate can be bought again.
+-- Revocations by staff. Those by a refund are left out, because such a certificate can be bought again.
 create or replace view staff_revocations as
     select template_id, user_id from certificates where revoked_by is not null
     union all select template_id, user_id from retained_revocations;
@@ -28,7 +28,7 @@ create or replace view closed_templates as
     from accounts.v_course_closures k join certificate_templates d on k.course_id = any (d.courses);
 
 -- Users who do not count as students of these courses: the school's staff, the courses' authors and teams, their
--- teachers on Stepik, and the canary. No row is null.
+-- teachers on Stepik, and the monitoring test account. No row is null.
 create or replace function excluded_users(courses bigint[]) returns table (stepik_user_id bigint) language sql stable as $$
     select e.stepik_user_id from learning.v_enrollments e where e.course_id = any(courses) and e.is_teacher
     union
@@ -80,7 +80,7 @@ create or replace view certificates_today as
     from certificates c join certificate_templates d using (template_id)
     where c.issued_at > now() - interval '25 hours' and c.state = 'issued'
     union all
-    -- The student has a day to type the name. After a month the line stops asking the staff.
+    -- The student has a day to type the name. After a month the staff are no longer reminded.
     select 'certificate_without_name', d.courses, c.earned_at, '/admin/rewards/certificates/' || c.certificate_id,
            null, null
     from certificates c join certificate_templates d using (template_id)

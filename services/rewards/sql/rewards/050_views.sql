@@ -11,7 +11,7 @@ create or replace view v_goods as
             || ': ' || e.title
     from exams e join certificate_templates d using (exam_id) group by e.exam_id;
 
--- Also of what is not sold yet, so that no other slice lets a caller take its id.
+-- Includes items that are not sold yet, so that no other slice lets a caller take their ids.
 create or replace view v_goods_terms as
     select template_id as item_id, true as is_once, not (is_enabled and is_sold) as is_paused,
         case when exam_id is null

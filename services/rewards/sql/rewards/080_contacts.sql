@@ -1,6 +1,6 @@
 -- What rewards adds to web-gateway's contacts (docs/reference/extension-points.md).
 
--- A gift is read by those who may spend the Stars of its bot.
+-- A gift is visible to those who may spend the Stars of its bot.
 create or replace view v_contact_activity as
     select *, null::bigint as number, null::text as time_zone, false as is_at_venue, null::bigint as paid from (
         select c.user_id, 'certificate' as kind, d.courses, false as for_authors, d.title, null::text as detail,

@@ -14,10 +14,12 @@ constexpr std::size_t submit_batch_size = 25;
 constexpr db::statement select_any_open_attempt{"rewards.select_any_open_attempt", R"(
     select from rewards.exam_attempts where submitted_at is null limit 1)"};
 
-// No row: web-gateway is down, so the outage goes on.
+// Returns no row while web-gateway is down, so that no heartbeat is written and the outage continues. If the gateway's
+// connections are never visible here (not is_gateway_reachable), it counts as up.
 constexpr db::statement lock_exam_clock{"rewards.lock_exam_clock", R"(
     select from rewards.exam_clock where not is_gateway_reachable or rewards.gateway_is_connected() for update)"};
 
+// Writes the heartbeat, and extends each open attempt by the outage since the previous one.
 constexpr db::statement update_exam_heartbeat{"rewards.update_exam_heartbeat", R"(
     with lost as (
         select s.attempt_id, rewards.outage_duration(s.started_at, c.heartbeat_at, statement_timestamp()) as outage
@@ -27,13 +29,13 @@ constexpr db::statement update_exam_heartbeat{"rewards.update_exam_heartbeat", R
         from lost l where s.attempt_id = l.attempt_id and l.outage > interval '0' and s.submitted_at is null)
     update rewards.exam_clock set heartbeat_at = statement_timestamp())"};
 
-// Another instance takes the rows that this one has not locked.
+// Claims a batch of attempts whose time is over. Other instances skip these rows.
 constexpr db::statement lock_overdue_attempts{"rewards.lock_overdue_attempts", R"(
     select s.attempt_id from rewards.exam_attempts s join rewards.timed_attempts t using (attempt_id)
     where s.submitted_at is null and t.submitted_at is null and not t.is_open
     limit $1 for no key update of s skip locked)"};
 
-constexpr db::statement update_sees_gateway{"rewards.update_sees_gateway", R"(
+constexpr db::statement update_gateway_visibility{"rewards.update_gateway_visibility", R"(
     update rewards.exam_clock set is_gateway_reachable = not is_gateway_reachable where is_gateway_reachable <> rewards.gateway_is_connected())"};
 
 void write_exam_heartbeat(db::transaction& tx)
@@ -66,7 +68,7 @@ async::task<void> tick_exam_clock(db::pool& db)
 
 void record_gateway_visibility(db::transaction& tx)
 {
-    tx.exec(update_sees_gateway);
+    tx.exec(update_gateway_visibility);
 }
 
 } // namespace coursegate::rewards

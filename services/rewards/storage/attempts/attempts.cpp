@@ -22,7 +22,8 @@ BOOST_DESCRIBE_STRUCT(lesson_result, (), (lesson_id, title, asked, missed))
 
 namespace {
 
-// An attempt that the staff gave after the last attempt ends the pause.
+// $1: the exam, $2: the user, $3: the retake wait in minutes. An extra attempt that staff granted after the last
+// attempt ends that wait.
 constexpr db::statement select_taker{"rewards.select_taker", R"(
     with offered as (select template_id from rewards.certificate_templates where exam_id = $1 and is_enabled
         except select template_id from rewards.closed_templates where user_id = $2)
@@ -53,10 +54,11 @@ constexpr db::statement lock_taker_attempts{"rewards.lock_taker_attempts", R"(
     select pg_advisory_xact_lock(hashtextextended('rewards.exam_attempts/' || other_id, 0))
     from accounts.v_same_person where user_id = $1 order by other_id)"};
 
-constexpr db::statement delete_trials{"rewards.delete_trials", R"(
+constexpr db::statement delete_preview_attempts{"rewards.delete_preview_attempts", R"(
     delete from rewards.exam_attempts where exam_id = $1 and user_id = $2 and is_preview)"};
 
-// No row: a refund has just taken the last attempt.
+// Uses a free attempt (no order; a preview, $7, is always free) before a bought one. Inserts nothing if a refund has
+// just taken the last attempt.
 constexpr db::statement insert_attempt{"rewards.insert_attempt", R"(
     with try as (
         select null::uuid as order_id where $7 or rewards.free_attempts_left($2, $3) > 0
@@ -94,6 +96,7 @@ constexpr db::statement select_lesson_results{"rewards.select_lesson_results", R
 constexpr db::statement lock_attempt_question{"rewards.lock_attempt_question", R"(
     select questions -> $3::integer as asked from rewards.exam_attempts where attempt_id = $1 and user_id = $2 for no key update)"};
 
+// Writes the answer only over a lower version. Either way it returns the answer that is stored now.
 constexpr db::statement upsert_answer{"rewards.upsert_answer", R"(
     with written as (
         insert into rewards.answers as a (attempt_id, ordinal, question_id, given, version) values ($1, $2, $3, $4, $5)
@@ -212,7 +215,7 @@ base::uuid start_attempt(db::transaction& tx, const base::uuid& user_id, const e
         drawn.push_back(question_to_json(q));
     record_gateway_visibility(tx);
     if (student.is_staff)
-        tx.exec(delete_trials, exam.exam_id, user_id);
+        tx.exec(delete_preview_attempts, exam.exam_id, user_id);
     const auto id = base::new_uuid();
     if (drawn.empty() || tx.exec(insert_attempt, id, exam.exam_id, user_id, drawn.dump(), exam.pass_percent,
                                exam.minutes, student.is_staff)

@@ -37,8 +37,8 @@ std::vector<base::uuid> list_student_exams(db::transaction& tx, const base::uuid
 // Like load_exam_taker(), and no other transaction starts an attempt of this person until this one ends.
 exam_taker lock_exam_taker(db::transaction& tx, const site::visitor& viewer, const base::uuid& exam_id);
 
-// Draws the questions and starts the timer. `student` comes from lock_exam_taker() and has no blocker. A free attempt is
-// used before a bought one. A staff preview replaces the person's earlier previews. Returns the attempt's id.
+// Draws the questions and starts the timer. `student` comes from lock_exam_taker() and has no blocker. A free attempt
+// is used before a bought one. A staff preview replaces the person's earlier previews. Returns the attempt's id.
 base::uuid start_attempt(db::transaction& tx, const base::uuid& user_id, const exam_taker& student);
 
 // Throws request_error (not_found) for an attempt of somebody else.
@@ -51,7 +51,7 @@ struct answer_input
 {
     std::int64_t ordinal = 0; // from 0
     student_answer answer{};
-    std::int64_t version = 0; // above 0; a later tap has a higher one
+    std::int64_t version = 0; // above 0; a later change has a higher one
 };
 struct saved_answer
 {
@@ -59,7 +59,7 @@ struct saved_answer
     std::optional<answered_question> stored{}; // nullopt: the attempt is over, and nothing was written
 };
 // Stores the answer unless the question has one of the same or a higher version, so a repeated or overtaken write
-// changes nothing. Throws request_error: not_found, or invalid naming "nth", "picked" or "text".
+// changes nothing. Throws request_error: not_found, or invalid naming "ordinal", "selected_options" or "text".
 saved_answer save_answer(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& attempt_id, const answer_input& write);
 

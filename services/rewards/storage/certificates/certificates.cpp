@@ -192,7 +192,7 @@ certificate set_holder_name(db::transaction& tx, const signing_context& signing,
         sign_next_version(tx, signing, current_signing_key(tx, signing.keys), current, std::move(corrected));
     }
     else
-        reconcile_certificates(tx, signing, locked.definition, {current.user_id}, false);
+        reconcile_certificates(tx, signing, locked.definition, {current.user_id}, /*is_bulk=*/false);
     auto out = find_certificate(tx, certificate_id);
     if (!out)
         throw site::not_found("The certificate requirements are no longer met.");
@@ -226,7 +226,7 @@ certificate restore_certificate(db::transaction& tx, const site::actor& by, cons
         if (locked.stored.is_refunded())
             throw certificate_conflict_error(
                 texts::msg("This certificate was refunded. It will be restored if purchased again."));
-        // The staff's revocation ends, and that of the refund stays.
+        // The order was refunded meanwhile, so the staff's revocation becomes a revocation by refund.
         locked.write_audit_log(tx, by, "certificate.restore",
             {{"state", base::name_of(certificate_state::withdrawn)}},
             {{"state", base::name_of(certificate_state::withdrawn)}});

@@ -1,4 +1,5 @@
-// Serializes a certificate document for rewards.certificate_versions. Old rows stay forever, so a new member needs a default.
+// Serializes a certificate document for rewards.certificate_versions. Old rows stay forever, so a new member needs a
+// default.
 #pragma once
 
 #include "domain/certificates/document_content.hpp"

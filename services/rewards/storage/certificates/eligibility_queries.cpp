@@ -20,9 +20,9 @@ constexpr db::statement select_template_lessons{"rewards.select_template_lessons
 
 // $1: the template, $2: its courses, $3: its exam. $4 and $5: course and id of each lesson that counts. $6: the people;
 // null: everybody who has a certificate's row or has passed the last of these lessons, since nobody else can have
-// finished. An order counts, too, while billing and this daemon follow a merged account at different moments. A Stepik
-// account can be unlinked and linked to a friend's account, so a student whose passes have earned another account's
-// valid certificate is excluded.
+// finished. The certificate's own order counts whoever owns it, because billing and this daemon apply an account merge
+// at different moments. A Stepik account can be unlinked and linked to a friend's account, so a student whose passes
+// have earned another account's valid certificate is excluded.
 constexpr db::statement select_issuance_states{"rewards.select_issuance_states", R"(
     with people as (
       select user_id, stepik_user_id from accounts.v_students where user_id = any($6::uuid[])
@@ -36,9 +36,9 @@ constexpr db::statement select_issuance_states{"rewards.select_issuance_states",
       where $6 is null and c.template_id = $1::uuid)
     select p.user_id, coalesce(p.stepik_user_id in (select * from rewards.excluded_users($2)), false)
         or exists (select from rewards.certificates o where o.stepik_user_id in (p.stepik_user_id, c.stepik_user_id)
-          and (o.template_id = $1) is true -- so that no plan reads all of the certificate_template's rows for each person
+          and (o.template_id = $1) is true -- so that no plan reads all of the template's rows for each person
           and o.state = 'issued' and o.user_id is distinct from p.user_id) as is_left_out,
-      exists (select from rewards.staff_revocations where template_id = $1) -- spares most templates the next line
+      exists (select from rewards.staff_revocations where template_id = $1) -- lets most templates skip the costly next line
         and $1 in (select r.template_id from rewards.inherited_revocations r where r.user_id = p.user_id) as was_revoked,
       coalesce(p.user_id in (select user_id from accounts.v_course_closures where course_id = any ($2)), false) as is_closed,
       done.passed, done.last_passed_at, done.is_backfill,
@@ -82,7 +82,7 @@ constexpr db::statement select_issuer_school_name{"rewards.select_issuer_school_
       union all select array_position($1::bigint[], course_id), name from catalog.v_seller_names where course_id = any ($1)) n
     where name <> '' order by rank limit 1)"};
 
-// A template's courses without any pass, and the lessons that count in them.
+// A template's courses, with `passed` still 0, and the lessons that count toward finishing them.
 struct required_lessons
 {
     std::vector<course_progress> courses;

@@ -29,7 +29,8 @@ std::vector<issuance_state> load_issuance_states(db::transaction& tx, const cert
 // Counts who would receive a certificate.
 issuance_forecast forecast_issuance(db::transaction& tx, const certificate_template& definition);
 
-// The document that the template gives to `name` today, without a code, and with the passing score as the exam's result.
+// The document that the template gives to `name` today, without a code, and with the passing score as the exam's
+// result.
 certificate_document build_certificate_document(
     db::transaction& tx, const certificate_template& definition, const std::string& name);
 

@@ -1,5 +1,6 @@
-// The issuance queue (table `issuance_queue`): people whose certificate may have to change. A row only names the person; the
-// worker reads the facts. So a duplicate or late event changes nothing, and the sweep makes up for a lost one.
+// The issuance queue (table `issuance_queue`): people whose certificate may have to change. A row only names the
+// person; the worker reads the facts. So a duplicate or late event changes nothing, and the sweep makes up for a lost
+// one.
 //
 // To keep the bot's queue short, past graduates who are notified get ten certificates a second.
 #pragma once
@@ -24,8 +25,8 @@ void enqueue_user_for_issuance(db::transaction& tx, const base::uuid& user_id);
 void enqueue_lesson_pass(
     db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id, bool is_backfill);
 
-// Call after a template's requirements have changed. Enqueues everyone whose certificate is out of date. These rows wait
-// behind those of single people.
+// Call after a template's requirements have changed. Enqueues everyone whose certificate is out of date. These rows
+// wait behind those of single people.
 void enqueue_template_candidates(db::transaction& tx, const base::uuid& template_id);
 // The same for each template with this course.
 void enqueue_course_candidates(db::transaction& tx, std::int64_t course_id);

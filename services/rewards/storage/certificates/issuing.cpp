@@ -93,10 +93,10 @@ public:
             issue_certificate(student);
             break;
         case issuance_action::revoke:
-            mark_revoked(tx_, template_, student.certificate_id.value(), nullptr);
+            mark_revoked(tx_, template_, student.certificate_id.value(), /*by=*/nullptr);
             break;
         case issuance_action::restore:
-            mark_restored(tx_, template_, student.certificate_id.value(), nullptr);
+            mark_restored(tx_, template_, student.certificate_id.value(), /*by=*/nullptr);
             [[fallthrough]];
         case issuance_action::record_order:
             tx_.exec(update_certificate_order, student.certificate_id, student.facts.order_id);
@@ -150,11 +150,11 @@ private:
     }
 
     // An earlier graduate who has just passed the exam, paid or given a name is notified like everybody else.
-    void notify_holder(const issuance_state& before, const certificate& now)
+    void notify_holder(const issuance_state& before, const certificate& after)
     {
-        const bool is_unsolicited = now.is_past_graduate && (is_bulk_ || !before.certificate_id);
+        const bool is_unsolicited = after.is_past_graduate && (is_bulk_ || !before.certificate_id);
         if (!is_unsolicited || template_.notifies_past_graduates)
-            notify_certificate_state(tx_, template_, now, is_unsolicited);
+            notify_certificate_state(tx_, template_, after, is_unsolicited);
     }
 
     db::transaction& tx_;
@@ -202,7 +202,7 @@ certificate mark_revoked(db::transaction& tx, const certificate_template& defini
     tx.exec(update_revoked, certificate_id, staff_id, reason);
     auto certificate = find_certificate(tx, certificate_id).value();
     publish_certificate_event(tx, certificate, cause_of_change(by));
-    notify_certificate_state(tx, definition, certificate, true); // staff cause a refund, too
+    notify_certificate_state(tx, definition, certificate, /*is_unsolicited=*/true); // also for a refund
     return certificate;
 }
 

@@ -18,8 +18,8 @@ namespace coursegate::rewards {
 // (domain/certificates/issuance_decision.hpp). `is_bulk`: no act of these people has caused the call, so earlier
 // graduates are notified only if the template says so.
 //
-// Two transactions must not make the same certificate: the caller holds the people's rows in `issuance_queue`, or the lock of a
-// certificate that exists.
+// Two transactions must not make the same certificate: the caller holds the people's rows in `issuance_queue`, or the
+// lock of a certificate that exists.
 void reconcile_certificates(db::transaction& tx, const signing_context& signing,
     const certificate_template& definition, const std::vector<base::uuid>& user_ids, bool is_bulk);
 

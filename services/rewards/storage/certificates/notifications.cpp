@@ -96,7 +96,7 @@ void notify_certificate_state(db::transaction& tx, const certificate_template& d
 void notify_certificate_restored(
     db::transaction& tx, const certificate_template& definition, const certificate& certificate)
 {
-    notify_certificate_holder(tx, definition, certificate, true,
+    notify_certificate_holder(tx, definition, certificate, /*is_unsolicited=*/true,
         {unique_notification_key("restored"), msg("Your certificate is valid again"),
             msg("Your certificate “{title}” has been restored. Its link is unchanged."),
             msg("View certificate"), "/certificates"});

@@ -14,8 +14,8 @@ namespace coursegate::rewards {
 void publish_certificate_event(
     db::transaction& tx, const certificate& certificate, const events::cause& cause = {});
 
-// Notifies the holder of the state of `certificate`: "ready" once, each missing thing once, and each revocation. `is_unsolicited`:
-// an act of the staff causes the notification, so its reader can block such notifications.
+// Notifies the holder of the state of `certificate`: "ready" once, each missing thing once, and each revocation.
+// `is_unsolicited`: an act of the staff causes the notification, so its reader can block such notifications.
 void notify_certificate_state(db::transaction& tx, const certificate_template& definition,
     const certificate& certificate, bool is_unsolicited);
 

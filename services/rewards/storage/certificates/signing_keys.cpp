@@ -22,7 +22,7 @@ constexpr db::statement select_newest_key{"rewards.select_newest_key",
 constexpr db::statement select_public_keys{"rewards.select_public_keys",
     "select number, public_pem, created_at, compromised_at from rewards.keys order by number desc"};
 
-// Of two transactions that make the same number, the second one takes the key of the first.
+// If two transactions generate a key with the same number, the second inserts nothing and uses the first one's key.
 constexpr db::statement insert_key{"rewards.insert_key",
     "insert into rewards.keys (number, public_pem, private_key_ciphertext) values ($1, $2, $3) on conflict do nothing"};
 

@@ -38,8 +38,8 @@ std::vector<public_key> list_public_keys(db::transaction& tx); // the newest fir
 // As in the key's URL.
 std::optional<public_key> find_public_key(db::transaction& tx, std::string_view number);
 
-// Makes the key that signs from now on, and writes the audit log. `are_others_compromised`: all older keys count as stolen,
-// since one secret opens them all, and every certificate becomes due to be re-signed.
+// Makes the key that signs from now on, and writes the audit log. `are_others_compromised`: all older keys count as
+// stolen, since one secret opens them all, and every certificate becomes due to be re-signed.
 public_key rotate_signing_key(
     db::transaction& tx, const base::keyring& keys, const site::actor& by, bool are_others_compromised);
 

@@ -64,7 +64,7 @@ std::string cursor_after(const holder_row& row);
 // Throws site::request_error (not_found).
 holder_row load_visible_holder(
     db::transaction& tx, const site::staff_rights& rights, const base::uuid& certificate_id);
-// Throws site::request_error: not_found, or forbidden if `permissions` only sees the certificate.
+// Throws site::request_error: not_found, or forbidden if `rights` allow only viewing the certificate.
 void require_holder_permission(
     db::transaction& tx, const site::staff_rights& rights, const base::uuid& certificate_id);
 
@@ -77,7 +77,7 @@ struct holder_counts
     std::int64_t recent = 0; // of all three: earned since the given time
 };
 
-// A row for each template that `permissions` sees and that has any certificate.
+// A row for each template that `rights` allow viewing and that has any certificate.
 std::vector<holder_counts> count_holders(
     db::transaction& tx, const site::staff_rights& rights, base::time_point recent_since);
 

@@ -31,7 +31,8 @@ struct own_certificates
     std::vector<std::string> revoked_titles{}; // of the certificates revoked in the person's other accounts
 };
 
-// The prospects are the templates that are enabled, and have a course in which the student is enrolled or was.
+// The pending certificates are those of the templates that are enabled, and have a course in which the student is
+// enrolled or was.
 own_certificates load_own_certificates(db::transaction& tx, const base::uuid& user_id);
 
 // Where a visitor enrolls in the course: the school's sales page if there is one, else its page on Stepik.

@@ -25,8 +25,8 @@ namespace {
 
 constexpr std::int64_t max_templates_per_course = 20;
 
-// This lock lets the worker add certificates: the worker holds rows of `issuance_queue` meanwhile, for which a change of the
-// template may wait.
+// FOR NO KEY UPDATE lets the worker go on inserting certificates. A stronger lock could deadlock, because the worker
+// holds rows of `issuance_queue` that a change of the template may wait for.
 constexpr db::statement lock_template_row{"rewards.lock_template_row",
     "select from rewards.certificate_templates where template_id = $1 for no key update"};
 
@@ -118,8 +118,8 @@ void validate_template_courses(
             "One of these courses is not connected here.", "courses");
 }
 
-// Staff with permission in all courses of a template see its holders. So a member of one team who could move the template
-// to a course of their own would take the holders along, and would shut the author out.
+// Staff with permission in all courses of a template see its holders. So a member of one team who could move the
+// template to a course of their own would take the holders along, and would shut the author out.
 void require_owner_to_move_template(db::transaction& tx, const site::visitor& viewer,
     const certificate_template& saved, const certificate_template& desired)
 {

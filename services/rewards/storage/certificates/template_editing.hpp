@@ -27,12 +27,12 @@ inline constexpr std::size_t max_courses_per_template = 10;
 // The template as the API and the audit log show it.
 nlohmann::json template_json(const certificate_template& definition);
 
-// The templates whose courses `permissions` sees all, the oldest first.
+// The templates all of whose courses `rights` allow viewing, the oldest first.
 std::vector<certificate_template> list_visible_templates(
     db::transaction& tx, const site::staff_rights& rights);
 
-// Nullopt if there is no such template. Throws site::request_error: not_found if `permissions` does not see all of its
-// courses, forbidden if `permissions` only sees them.
+// Nullopt if there is no such template. Throws site::request_error: not_found unless `rights` allow viewing all of its
+// courses, forbidden unless they allow editing them.
 std::optional<certificate_template> find_own_template(
     db::transaction& tx, const site::staff_rights& rights, const base::uuid& template_id);
 // The same, but a missing template is not_found, too. Keeps the template locked.
@@ -45,19 +45,20 @@ std::string default_certificate_text(
     const texts::catalogue& translations, const certificate_template& definition);
 
 // Returns `desired` cleaned, with defaults for an empty title and text. Throws site::request_error naming the member:
-// for a course that `permissions` can't change, for an exam of another course, and for a bad text.
+// for a course that `rights` do not allow editing, for an exam of another course, and for a bad text.
 certificate_template validate_template(db::transaction& tx, const texts::catalogue& translations,
     const site::staff_rights& rights, certificate_template desired);
 
-// True if saving `desired` over `saved` may give certificates to people who have none: `desired` is enabled, and `saved`
-// is missing, is disabled, or requires something else.
+// True if saving `desired` over `saved` may give certificates to people who have none: `desired` is enabled, and
+// `saved` is missing, is disabled, or requires something else.
 bool may_issue_new_certificates(
     const std::optional<certificate_template>& saved, const certificate_template& desired);
 
-// Creates or changes the template, and enables or disables it as `is_enabled` says. `desired` comes from validate_template();
-// its `signature` and `since` are ignored, and `notifies_past_graduates` counts only where may_issue_new_certificates(). Returns
-// what is stored. Throws site::request_error: as find_own_template(), limit_reached, and conflict naming "courses" if
-// somebody who is not the author of all of them changes the courses of a template that is in use.
+// Creates or changes the template, and enables or disables it as `is_enabled` says. `desired` comes from
+// validate_template(); its `signature` and `since` are ignored, and `notifies_past_graduates` counts only where
+// may_issue_new_certificates(). Returns what is stored. Throws site::request_error: as find_own_template(),
+// limit_reached, and conflict naming "courses" if somebody who is not the author of all of them changes the courses of
+// a template that is in use.
 certificate_template save_template(db::transaction& tx, const site::actor& by, const site::visitor& viewer,
     const certificate_template& desired);
 

@@ -20,7 +20,7 @@ namespace {
 
 using texts::msg;
 
-// This lock lets attempts begin meanwhile.
+// FOR NO KEY UPDATE does not block students who start an attempt.
 constexpr db::statement lock_exam_to_change{
     "rewards.lock_exam_to_change", "select from rewards.exams where exam_id = $1 for no key update"};
 constexpr db::statement lock_exam_to_delete{
@@ -36,7 +36,7 @@ constexpr db::statement update_exam{"rewards.update_exam", R"(
 
 constexpr db::statement select_exam_use{"rewards.select_exam_use", R"(
     select exists (select from rewards.certificate_templates where exam_id = $1) as is_required,
-      exists (select from rewards.exam_attempts where exam_id = $1 and submitted_at is null and not is_preview) as is_sat)"};
+      exists (select from rewards.exam_attempts where exam_id = $1 and submitted_at is null and not is_preview) as is_being_taken)"};
 
 constexpr db::statement select_exam_products{
     "rewards.select_exam_products", "select from catalog.v_item_offers where item_id = $1"};
@@ -51,7 +51,7 @@ constexpr db::statement insert_questions{"rewards.insert_questions", R"(
       q ->> 'option_order', (q ->> 'is_case_sensitive')::boolean, (q ->> 'lesson_id')::bigint
     from jsonb_array_elements($2::jsonb) with ordinality as given (q, n) order by n)"};
 
-// Another lesson alone does not reset the question's statistics.
+// `updated_at` resets the question's statistics, so it stays if only the lesson changes.
 constexpr db::statement update_question{"rewards.update_question", R"(
     update rewards.questions set kind = $2, text = $3, options = $4::jsonb, option_order = $5, is_case_sensitive = $6,
       lesson_id = $7, updated_at = case
@@ -143,7 +143,7 @@ void delete_exam(db::transaction& tx, const site::actor& by, const exam& exam)
             error_message(
                 msg("A certificate requires this exam. Remove the exam from the certificate first.")),
             "id");
-    if (db::get<bool>(use[0], "is_sat"))
+    if (db::get<bool>(use[0], "is_being_taken"))
         throw exam_conflict_error(
             "exam_in_use", error_message(msg("Someone is taking this exam right now.")), "id");
     tx.exec(delete_one_exam, exam.exam_id);

@@ -23,7 +23,7 @@ using texts::msg;
 // `rest` is the share of correct answers to the attempt's other questions. Of typed answers only the wrong ones that
 // three people gave are read, so that nobody's own words are shown.
 constexpr db::statement select_question_results{"rewards.select_question_results", R"(
-    with met as materialized (
+    with first_answers as materialized (
       select distinct on (q.question_id, s.user_id) q.question_id, d.drawn -> 'options' as options, a.given,
         coalesce(a.is_correct, false)::int as is_correct,
         (s.correct_count - coalesce(a.is_correct, false)::int)::float8 / nullif(s.size - 1, 0) as rest
@@ -35,14 +35,14 @@ constexpr db::statement select_question_results{"rewards.select_question_results
       order by q.question_id, s.user_id, s.started_at),
     chosen as (
       select question_id, options -> selected_options::int ->> 'text' as text, count(*) as n
-      from met, jsonb_array_elements_text(case when jsonb_typeof(given) = 'array' then given end) as selected_options
+      from first_answers, jsonb_array_elements_text(case when jsonb_typeof(given) = 'array' then given end) as selected_options
       group by 1, 2
       union all
-      select question_id, lower(trim(given #>> '{}') collate "und-x-icu"), count(*) from met
+      select question_id, lower(trim(given #>> '{}') collate "und-x-icu"), count(*) from first_answers
       where jsonb_typeof(given) = 'string' and is_correct = 0 group by 1, 2 having count(*) > 2)
     select question_id, asked, correct_count, correlation, coalesce(chosen, '{}')::text as chosen
     from (select question_id, count(*) as asked, sum(is_correct) as correct_count, corr(is_correct, rest) as correlation
-          from met group by 1) counted
+          from first_answers group by 1) counted
     left join (select question_id, jsonb_object_agg(text, n) as chosen from chosen where text <> '' group by 1) c
       using (question_id))"};
 

@@ -58,7 +58,7 @@ struct exam_taker_filter
 std::vector<student_exam_result> list_exam_results(
     db::transaction& tx, const base::uuid& exam_id, const exam_taker_filter& filter, int skip, int limit);
 
-// Gives a taker one more attempt, ends the pause, and notifies them. Returns the attempts that are left. One
+// Gives a taker one more attempt, ends the retake wait, and notifies them. Returns the attempts that are left. One
 // transaction with the notification and the audit row. Throws request_error: not_found for somebody who has not taken
 // the exam, limit_reached.
 int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::visitor& viewer,

@@ -28,6 +28,7 @@ constexpr db::statement select_step_sources{"rewards.select_step_sources", R"(
     select step_id, block, lesson_id, lesson_title, position from learning.v_step_sources where course_id = $1
     order by module_position, lesson_position, position)"};
 
+// Replaces the last request only if it has timed out (two minutes), or was answered and is five seconds old.
 constexpr db::statement upsert_step_request{"rewards.upsert_step_request", R"(
     insert into rewards.step_requests as q (course_id, request_id) values ($1, $2)
     on conflict (course_id) do update set request_id = $2, requested_at = now()

@@ -9,7 +9,8 @@ namespace {
 constexpr db::statement lock_all_bots{
     "gifts.lock_all_bots", "select from rewards.gift_bots order by bot for no key update"};
 
-// If both accounts were served for one occasion, the purchase of $2 goes on holding it.
+// Moves the rows of account $1 to account $2. If both got a gift for the same occasion, only the purchase of $2 keeps
+// `blocks_repeat_gift`.
 constexpr db::statement move_gifts{"gifts.move_gifts", R"(
     with rules as (update rewards.gift_rules set author_id = $2 where author_id = $1),
     watchers as (

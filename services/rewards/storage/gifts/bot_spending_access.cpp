@@ -13,6 +13,7 @@ BOOST_DESCRIBE_STRUCT(bot, (), (name, username, courses))
 
 namespace {
 
+// A bot without a list of courses serves all courses. Bots that have not reported for 25 minutes come last.
 constexpr db::statement select_bots{"gifts.select_bots", R"(
     select b.name, coalesce(nullif(b.username, ''), b.name) as username,
         coalesce(nullif(b.courses, '{}'), array(select course_id from catalog.v_course_titles order by 1)) as courses

@@ -12,7 +12,9 @@ constexpr db::statement select_catalog{"gifts.select_catalog", R"(
         jsonb_to_recordset(l.gifts) as g (gift_id text, emoji text, stars bigint, remaining bigint, total bigint)
     where l.bot = $1)"};
 
-// A failed reading is null and changes nothing.
+// Compares the bot's current catalog (`listed`) with each gift's last recorded row (`known`), and records the
+// differences. Nothing in the first catalog counts as new. If the catalog could not be read, `gifts` is null and
+// nothing changes.
 constexpr db::statement insert_catalog_changes{"gifts.insert_catalog_changes", R"(
     with reading as (select gifts from telegram.v_gift_lists where bot = $1 and gifts is not null),
     listed as (

@@ -16,7 +16,7 @@ BOOST_DESCRIBE_STRUCT(
 
 namespace {
 
-// The reserve leaves out what the bot's own people have paid: that is how they put Stars into it.
+// The reserve leaves out payments by the bot's owners, who buy from it to top up its balance.
 constexpr db::statement select_bot_snapshot{"gifts.select_bot_snapshot", R"(
     select clock_timestamp() as now, (select balance from telegram.v_gift_lists where bot = $1) as balance,
         (select coalesce(sum(p.stars), 0)::bigint from telegram.v_reserved_stars p
@@ -24,7 +24,8 @@ constexpr db::statement select_bot_snapshot{"gifts.select_bot_snapshot", R"(
             select from accounts.v_staff_permissions r join accounts.v_students s using (user_id)
             where s.telegram_id = p.telegram_id and r.can_edit @> '{owner}' and (r.course_id is null or r.course_id = any ($2)))) as reserve)"};
 
-// The gifts of an account that was erased or has lost its Stepik ID count for the account in which the person learns now.
+// The gifts of an account that was erased or has lost its Stepik ID count for the account in which the person learns
+// now.
 constexpr db::statement select_expenses{"gifts.select_expenses", R"(
     with successors as materialized (
         select distinct on (other_id) other_id, c.user_id as successor

@@ -18,7 +18,7 @@
 
 namespace coursegate::rewards::gifts {
 
-BOOST_DESCRIBE_STRUCT(purchase_outcome, (), (rule_id, state, reason, was_asked))
+BOOST_DESCRIBE_STRUCT(purchase_outcome, (), (rule_id, state, reason, was_requested))
 
 namespace {
 
@@ -35,8 +35,9 @@ constexpr db::statement insert_purchase{"gifts.insert_purchase", R"(
         gift_id, emoji, stars, state)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12) on conflict do nothing returning purchase_id)"};
 
-// Telegram may still pay for a call that counted as not done. Another attempt can't help a recipient who takes no
-// gifts. The transaction of a call that is done may show another price than the list did.
+// Copies the outcomes of telegram-bot's calls. A 'not_completed' purchase is checked again, because Telegram may still
+// charge for it, and so is a recent 'done' one, because the price charged may differ from the catalog's. A failure
+// allows another attempt, unless the recipient can't receive gifts.
 constexpr db::statement update_outcomes{"gifts.update_outcomes", R"(
     update rewards.gift_purchases p set state = c.state, stars = c.stars, detail = c.detail,
         reason = case when c.state <> 'done' then nullif(c.reason, '') end,
@@ -47,15 +48,15 @@ constexpr db::statement update_outcomes{"gifts.update_outcomes", R"(
     where p.bot = $1 and c.purchase_id = p.purchase_id and old.purchase_id = p.purchase_id
         and (p.state in ('requested', 'unknown', 'not_completed') or p.state = 'done' and p.answered_at > now() - interval '25 hours')
         and c.state not in ('waiting', 'requested') and (c.state, c.stars) <> (p.state, p.stars)
-    returning p.rule_id, p.state, p.reason, old.state = 'requested' as was_asked)"};
+    returning p.rule_id, p.state, p.reason, old.state = 'requested' as was_requested)"};
 
 // The request has not reached telegram-bot: it is a dead letter, or a restored backup has lost it. It may still
-// arrive, so the purchase goes on holding its occasion, and the call's outcome then replaces this one.
+// arrive, so the purchase still blocks another gift for its occasion, and the call's outcome then replaces this one.
 constexpr db::statement update_undelivered{"gifts.update_undelivered", R"(
     update rewards.gift_purchases p set state = 'not_completed', reason = 'unknown', answered_at = now()
     where bot = $1 and state = 'requested' and requested_at < now() - interval '2 days'
         and not exists (select from telegram.v_gift_calls c where c.purchase_id = p.purchase_id)
-    returning rule_id, state, reason, true as was_asked)"};
+    returning rule_id, state, reason, true as was_requested)"};
 
 std::optional<base::uuid> add_purchase(db::transaction& tx, const bot& app, const rule& rule,
     const occasion& occasion, const gift& gift, purchase_state state)
@@ -122,9 +123,9 @@ std::optional<base::uuid> request_gift_purchase(
     const auto purchase_id = add_purchase(tx, app, rule, occasion, gift, purchase_state::requested);
     if (!purchase_id)
         return std::nullopt;
-    const events::gift_requested e{*purchase_id, app.name, rule.channel ? std::nullopt : occasion.user_id,
+    const events::gift_requested event{*purchase_id, app.name, rule.channel ? std::nullopt : occasion.user_id,
         rule.channel, gift.gift_id, gift.stars, rule.text.empty() ? std::nullopt : std::optional(rule.text)};
-    outbox::add(tx, "rewards", e);
+    outbox::add(tx, "rewards", event);
     return purchase_id;
 }
 
@@ -155,7 +156,7 @@ std::vector<base::uuid> send_gifts(db::transaction& tx, const site::actor& by, c
 
 std::int64_t skip_gifts(db::transaction& tx, const site::actor& by, const bot& app, const approval& approved)
 {
-    const auto planning = load_input_for_approval(tx, app, 0, approved);
+    const auto planning = load_input_for_approval(tx, app, /*max_stars_per_day=*/0, approved);
     std::int64_t skipped_count = 0;
     for (const auto& decision :
         plan_gifts(planning.snapshot, planning.spent, planning.rules, planning.occasions).decisions)

@@ -53,7 +53,8 @@ BOOST_DESCRIBE_STRUCT(purchase, (),
     (purchase_id, rule_id, user_id, name, channel, gift_id, emoji, stars, state, reason, detail,
         requested_at))
 
-// The newest first. Purchases for courses that the bot no longer serves are excluded, unless `permissions` covers all.
+// The newest first. Purchases for courses that the bot no longer serves are excluded, unless `rights` cover all
+// courses.
 std::vector<purchase> list_purchases(db::transaction& tx, const site::staff_rights& rights, const bot& app,
     const std::optional<base::uuid>& before, int limit);
 
@@ -94,7 +95,7 @@ struct purchase_outcome
     std::optional<base::uuid> rule_id;
     purchase_state state = purchase_state::requested;
     std::optional<reason_code> reason;
-    bool was_asked = false; // false: it was unknown or not done
+    bool was_requested = false; // the previous state was `requested`, so this is the first outcome
 };
 
 // Takes the outcomes from telegram.v_gift_calls. The caller has locked the bot.

@@ -18,7 +18,7 @@ namespace {
 
 using texts::msg;
 
-constexpr std::int64_t low_balance_gift_count = 3; // the Stars run out when a rule can afford fewer gifts
+constexpr std::int64_t low_balance_gift_count = 3; // the author is warned when a rule can afford fewer gifts
 
 // No row unless the last three responses since the rule was changed are failures.
 constexpr db::statement select_third_refusal{"gifts.select_third_refusal", R"(
@@ -43,7 +43,7 @@ constexpr db::statement insert_invited{"gifts.insert_invited", R"(
     insert into rewards.gift_invitations (bot, user_id) select $1, unnest($2::uuid[])
     on conflict do nothing returning user_id)"};
 
-constexpr db::statement update_waiting{"gifts.update_waiting", R"(
+constexpr db::statement update_pending_approvals{"gifts.update_pending_approvals", R"(
     update rewards.gift_bots set courses = $2, pending_certificate_gift_prices = $3, pending_new_gift_prices = $4, approval_pending_since = $5
     where bot = $1 and (courses, pending_certificate_gift_prices, pending_new_gift_prices, approval_pending_since) is distinct from ($2, $3, $4, $5))"};
 
@@ -65,13 +65,13 @@ void stop_rule(db::transaction& tx, const bot& app, const base::uuid& rule_id, r
         if (const auto author_id = db::get_optional<base::uuid>(row, "author_id"))
             notify_bot_manager(tx, app, *author_id, "stopped/" + base::to_string(base::new_uuid()),
                 msg("A gift rule for @{bot} has stopped"), describe_skip_reason({code}),
-                "/admin/gifts/rules/" + base::to_string(rule_id), true);
+                "/admin/gifts/rules/" + base::to_string(rule_id), /*is_urgent=*/true);
 }
 
 void stop_failing_rules(db::transaction& tx, const bot& app)
 {
     for (const auto& outcome : record_purchase_outcomes(tx, app)) {
-        if (!outcome.rule_id || !outcome.was_asked || outcome.state == purchase_state::done)
+        if (!outcome.rule_id || !outcome.was_requested || outcome.state == purchase_state::done)
             continue;
         const auto code =
             outcome.state == purchase_state::unknown || outcome.reason == reason_code::unknown
@@ -97,7 +97,7 @@ void notify_new_gifts(db::transaction& tx, const bot& app)
                     "/admin/gifts?bot=" + app.name);
 }
 
-// Once for each time that the Stars fall below the mark.
+// Warns a rule's author once each time the balance falls below low_balance_gift_count gifts.
 void notify_low_balance(db::transaction& tx, const bot& app, const planner_input& planning)
 {
     for (const auto& rule : planning.rules) {
@@ -105,7 +105,7 @@ void notify_low_balance(db::transaction& tx, const bot& app, const planner_input
         const auto cheapest = cheapest_matching_gift(rule, planning.snapshot.catalog);
         if (!left || !cheapest || !rule.author_id || rule.stop_reason)
             continue;
-        // Open purchases may be counted twice for a moment, so they neither begin nor end the warning.
+        // Pending purchases may be counted twice for a moment, so they neither begin nor end the warning.
         const bool is_low = *left < low_balance_gift_count * cheapest->stars;
         if (planning.spent.pending_stars() > 0 || tx.exec(update_low_balance, rule.rule_id, is_low).empty() ||
             !is_low || !may_spend_stars(tx, *rule.author_id, app))
@@ -164,8 +164,8 @@ void execute_gift_plan(db::transaction& tx, const bot& app, const planner_input&
             request_gift_purchase(tx, app, rule, occasion, decision.chosen_gift.value());
     }
     invite_students_to_bot(tx, app, students_to_invite);
-    tx.exec(update_waiting, app.name, app.courses, pending_certificate_gift_prices, pending_new_gift_prices,
-        approval_pending_since);
+    tx.exec(update_pending_approvals, app.name, app.courses, pending_certificate_gift_prices,
+        pending_new_gift_prices, approval_pending_since);
 }
 
 } // namespace
@@ -179,11 +179,12 @@ void process_bot_gifts(db::transaction& tx, const bot& app, std::int64_t max_sta
 {
     lock_bot(tx, app);
     notify_new_gifts(tx, app);
-    // Outcomes come before the balance: a call that ends between the two reads counts twice, never not at all.
+    // Outcomes are read before the balance. A purchase that completes between the two reads is then counted twice,
+    // which is safer than missing it.
     stop_failing_rules(tx, app);
-    const auto s = load_planner_input(tx, app, max_stars_per_day);
-    execute_gift_plan(tx, app, s);
-    notify_low_balance(tx, app, s);
+    const auto planning = load_planner_input(tx, app, max_stars_per_day);
+    execute_gift_plan(tx, app, planning);
+    notify_low_balance(tx, app, planning);
 }
 
 } // namespace coursegate::rewards::gifts

@@ -56,7 +56,7 @@ site::request_error invalid_field_error(const char* field, std::string_view sent
     return site::invalid(field, input::error_message{std::string(sentence)});
 }
 
-// Telegram ignores the case of a name, and a purchase must know its recipient by one spelling.
+// Telegram ignores the case of a name, and purchases are compared by recipient, so the name is stored in lower case.
 std::string normalize_channel_name(std::string text)
 {
     for (auto& c : text)

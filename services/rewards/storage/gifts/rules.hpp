@@ -28,8 +28,8 @@ rule validate_rule(rule rule, const bot& app);
 // limit_reached, or not_found if another bot has a rule with this id.
 rule save_rule(db::transaction& tx, const site::actor& by, const bot& app, const rule& gift_rule);
 
-// Resumes the rule, with or without approval. `displayed_rule.version` is the version that `displayed_rule.author_id` looked at. Throws
-// request_error (invalid_value) if the rule has changed since, or would be automatic without limits.
+// Resumes the rule, with or without approval. `displayed_rule.version` is the version that `displayed_rule.author_id`
+// looked at. Throws request_error (invalid_value) if the rule has changed since, or would be automatic without limits.
 void set_requires_approval(db::transaction& tx, const site::actor& by, const bot& app,
     const rule& displayed_rule, bool requires_approval);
 

@@ -40,13 +40,13 @@ constexpr db::statement select_nearby_ranks{"leaderboards.select_nearby_ranks", 
     select rank, points, stepik_user_id = $2 as is_me from ranking
     where abs(rank - (select rank from ranking where stepik_user_id = $2)) <= 5 order by rank)"};
 
-constexpr db::statement insert_hidden{"leaderboards.insert_hidden",
+constexpr db::statement insert_opt_out{"leaderboards.insert_opt_out",
     "insert into rewards.leaderboard_opt_outs (user_id, course_id) values ($1, $2) on conflict do nothing"};
 
-constexpr db::statement delete_hidden{"leaderboards.delete_hidden",
+constexpr db::statement delete_opt_out{"leaderboards.delete_opt_out",
     "delete from rewards.leaderboard_opt_outs where user_id = $1 and course_id = $2"};
 
-constexpr db::statement copy_hidden{"leaderboards.copy_hidden", R"(
+constexpr db::statement copy_opt_outs{"leaderboards.copy_opt_outs", R"(
     insert into rewards.leaderboard_opt_outs (user_id, course_id) select $2, course_id from rewards.leaderboard_opt_outs where user_id = $1
     on conflict do nothing)"};
 
@@ -102,7 +102,7 @@ std::vector<student_rank> list_student_ranks(db::transaction& tx, const base::uu
 student_rank set_leaderboard_opt_out(
     db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, bool is_hidden)
 {
-    tx.exec(is_hidden ? insert_hidden : delete_hidden, user_id, course_id);
+    tx.exec(is_hidden ? insert_opt_out : delete_opt_out, user_id, course_id);
     const auto all = list_student_ranks(tx, user_id);
     const auto found = std::ranges::find(all, course_id, &student_rank::course_id);
     if (found == all.end())
@@ -112,7 +112,7 @@ student_rank set_leaderboard_opt_out(
 
 void merge_leaderboard_data(db::transaction& tx, const base::uuid& from, const base::uuid& to)
 {
-    tx.exec(copy_hidden, from, to);
+    tx.exec(copy_opt_outs, from, to);
 }
 
 void delete_leaderboard_data(db::transaction& tx, const base::uuid& user_id)

@@ -30,7 +30,7 @@ BOOST_DESCRIBE_STRUCT(leaderboard_setting, (), (course_id, title, is_enabled, ra
 std::vector<leaderboard_setting> list_leaderboard_settings(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& course_ids);
 
-// Idempotent. Throws request_error for a course that does not exist, or that `permissions` does not change.
+// Idempotent. Throws request_error for a course that does not exist, or that `rights` do not allow editing.
 leaderboard_setting set_leaderboard_enabled(db::transaction& tx, const site::actor& by,
     const site::staff_rights& rights, std::int64_t course_id, bool is_enabled);
 

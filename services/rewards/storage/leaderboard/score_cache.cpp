@@ -21,7 +21,8 @@ constexpr db::statement insert_scores{"leaderboards.insert_scores", R"(
 constexpr db::statement update_outdated{"leaderboards.update_outdated",
     "update rewards.leaderboard_entries set counted_at = '-infinity' where course_id = $1"};
 
-// A full join is always hashed or merged: statistics from a time when the cache was empty can't make it quadratic.
+// Finds students whose cached row is missing or outdated, or who no longer take part (no row in `e`). A full join is
+// always hashed or merged: statistics from a time when the cache was empty can't make it quadratic.
 constexpr db::statement select_stale_scores{"leaderboards.select_stale_scores", R"(
     select r.course_id, stale.students from rewards.ranked_courses r, lateral (select array(
         select stepik_user_id

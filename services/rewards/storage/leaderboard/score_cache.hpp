@@ -21,8 +21,8 @@ void recalculate_scores(
 // Has refresh_stale_scores() recalculate all students of the course. Their rows are shown meanwhile.
 void invalidate_scores(db::transaction& tx, std::int64_t course_id);
 
-// Counts up to 2,000 students of one course whose rows are missing, outdated, an hour old, or lack an exam or an account.
-// False: there were none.
+// Counts up to 2,000 students of one course whose rows are missing, outdated, an hour old, or lack an exam or an
+// account. False: there were none.
 bool refresh_stale_scores(db::transaction& tx);
 
 } // namespace coursegate::rewards

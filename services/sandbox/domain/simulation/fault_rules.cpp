@@ -40,12 +40,12 @@ std::vector<fault_rule> fault_plan::clear()
 
 fault_plan::decision fault_plan::pick_fault(target service, std::string_view path, std::string_view body)
 {
-    return draw_fault(service, path, body, false);
+    return draw_fault(service, path, body, /*is_webhook=*/false);
 }
 
 std::optional<fault_rule> fault_plan::pick_webhook_fault(target service, std::string_view event)
 {
-    return draw_fault(service, event, {}, true).fault;
+    return draw_fault(service, event, {}, /*is_webhook=*/true).fault;
 }
 
 fault_plan::decision fault_plan::draw_fault(

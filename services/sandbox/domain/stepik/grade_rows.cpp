@@ -62,8 +62,8 @@ void grade_rows::add_block(std::int64_t lesson_id, std::vector<step> steps) cons
         fragment.integer_zero = step.integer_zero;
         fragment.key = "\"" + std::to_string(lesson_id) + "-" + std::to_string(step.position) +
                        "\":{\"step_id\":" + std::to_string(step.id) + ",\"is_passed\":";
-        fragment.passed = render_step(fragment, true, {.first_success = 1, .total = 1});
-        fragment.untouched = render_step(fragment, false, {});
+        fragment.passed = render_step(fragment, /*is_passed=*/true, {.first_success = 1, .total = 1});
+        fragment.untouched = render_step(fragment, /*is_passed=*/false, {});
         if (!block.fragments.empty()) {
             block.all_passed += ',';
             block.untouched += ',';
@@ -147,7 +147,7 @@ void grade_rows::append_row_json(std::string& out, const enrollment& student) co
                 else if (is_passed || attempt->is_sent_for_review)
                     out += render_step(fragment, is_passed, *attempt);
                 else // not shown as passed yet: the successful try is not counted either
-                    out += render_step(fragment, false,
+                    out += render_step(fragment, /*is_passed=*/false,
                         {.total = attempt->first_success != 0 ? attempt->first_success - 1 : attempt->total});
             }
         }

@@ -143,7 +143,7 @@ bool stripe_checkout::expire_session(session& session)
     return true;
 }
 
-void stripe_checkout::expire_session()
+void stripe_checkout::expire_overdue_sessions()
 {
     const auto now = clock_.now();
     for (auto& s : sessions_)

@@ -131,13 +131,13 @@ public:
     // The session stays open for another card, and no webhook is sent.
     bool decline_card(session& session, std::string code);
     bool expire_session(session& session);
-    void expire_session(); // all sessions whose time is over
-    // A pending refund; empty `failed_for`: success.
+    void expire_overdue_sessions();
+    // Completes a pending refund. `failed_for` is the failure reason; empty if the refund succeeded.
     void settle_refund(reversal& refund, std::string failed_for);
     // Opens a dispute over the whole payment, or closes the open dispute as won or lost.
     reversal& open_or_close_dispute(session& session, reversal_status status);
 
-    // Of 24 hours.
+    // Responses by idempotency key. A key expires after 24 hours.
     const cached_response* find_cached_response(const std::string& account, const std::string& key) const;
     void cache_response(const std::string& account, const std::string& key, cached_response response);
 

@@ -57,7 +57,7 @@ void messenger::reset()
     account.id = first_bot;
     account.first_name = "Sandbox";
     account.username = "sandbox_bot";
-    add_bot(std::move(account), std::string(first_bot_token), false);
+    add_bot(std::move(account), std::string(first_bot_token), /*reads_groups=*/false);
     if (on_change)
         on_change();
 }
@@ -137,7 +137,7 @@ const message& messenger::send_user_message(
     message message;
     message.from = person.id;
     message.text.plain = std::move(text);
-    message.text = prepare_message_text(std::move(message.text), false);
+    message.text = prepare_message_text(std::move(message.text), /*is_caption=*/false);
     message.reply_to = reply_to;
     if (chat.keyboard && chat.keyboard->one_time)
         chat.keyboard.reset();

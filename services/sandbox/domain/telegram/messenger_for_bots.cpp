@@ -111,7 +111,8 @@ const message& messenger::edit_bot_message(bot& bot, chat& chat, std::int32_t id
     if (buttons.keyboard || buttons.removes_keyboard)
         throw bad_request("inline keyboard expected");
     validate_markup(buttons, chat.kind == chat_kind::private_chat, settings_.telegram_local);
-    const auto changed_text = new_text ? prepare_message_text(std::move(*new_text), false) : old->text;
+    const auto changed_text =
+        new_text ? prepare_message_text(std::move(*new_text), /*is_caption=*/false) : old->text;
     const auto changed_preview = new_text ? preview : old->preview;
     if (changed_text == old->text && buttons.buttons == old->buttons && changed_preview == old->preview)
         throw bad_request(

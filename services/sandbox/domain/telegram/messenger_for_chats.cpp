@@ -121,7 +121,8 @@ chat& messenger::upgrade_to_supergroup(chat& group, const account& by)
     // A bot is notified that it is in the new chat before it learns which group that was.
     for (auto& [id, b] : bots_)
         if (const auto membership = member_of(supergroup, id); membership.is_in_chat())
-            enqueue_update(b, member_update{supergroup.id, by.id, id, now(), {}, membership, true});
+            enqueue_update(
+                b, member_update{supergroup.id, by.id, id, now(), {}, membership, /*is_about_bot=*/true});
     message migrated_to_notice;
     migrated_to_notice.from = by.id;
     migrated_to_notice.migrate_to = supergroup.id;

@@ -84,8 +84,8 @@ void messenger::answer_checkout(bot& bot, const std::string& id, bool is_approve
     checkout.state = is_approved ? checkout_state::paid : checkout_state::refused;
     if (!is_approved)
         return;
-    const telegram::receipt paid{
-        checkout.invoice, new_charge_id(), false, false, now() + subscription_period};
+    const telegram::receipt paid{checkout.invoice, new_charge_id(), /*is_refund=*/false, /*is_renewal=*/false,
+        now() + subscription_period};
     if (checkout.invoice->is_subscription)
         bot.subscriptions.push_back({checkout.invoice, checkout.person, paid.charge, paid.expires_at});
     write_receipt(bot, checkout.person, paid);
@@ -128,7 +128,8 @@ void messenger::renew_subscriptions(const std::vector<std::int64_t>& without_sta
             }
             subscription.expires_at = now() + subscription_period;
             write_receipt(bot, subscription.person,
-                {subscription.invoice, new_charge_id(), false, true, subscription.expires_at});
+                {subscription.invoice, new_charge_id(), /*is_refund=*/false, /*is_renewal=*/true,
+                    subscription.expires_at});
         }
 }
 

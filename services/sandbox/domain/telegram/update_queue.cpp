@@ -73,10 +73,10 @@ std::int32_t update_queue::apply_offset(std::int32_t offset, base::time_point no
         waiting_.erase(waiting_.begin(), keep);
         return 0;
     }
-    constexpr std::int32_t future = 10;
+    constexpr std::int32_t max_offset_ahead = 10;
     const std::int64_t head = waiting_.empty() ? last_id_ + 1 : waiting_.begin()->first;
     const bool is_near =
-        offset <= last_id_ + 1 + future && offset >= head - static_cast<std::int64_t>(max_size);
+        offset <= last_id_ + 1 + max_offset_ahead && offset >= head - static_cast<std::int64_t>(max_size);
     if (offset > 0 && is_near)
         waiting_.erase(waiting_.begin(), waiting_.lower_bound(offset));
     return offset;

@@ -15,7 +15,7 @@ struct link
 // Both throw api_error. `label` begins the error message: "inline keyboard button URL". `allow_local`, which the real
 // Telegram lacks, allows addresses on this machine or network, whose hosts have no dot and no certificate.
 link validate_link(std::string_view label, const std::string& url, bool allow_local);
-// Opens in a frame.
+// Validates the URL of a Mini App, which opens in an iframe.
 void validate_web_app_url(std::string_view label, const std::string& url, bool allow_local);
 
 } // namespace coursegate::sandbox::telegram

@@ -128,11 +128,11 @@ public:
     // Changes caused by the buyer or by time. False: the payment has already ended, and nothing changes.
     bool pay(payment& payment);
     bool decline_payment(payment& payment, std::string by, std::string reason);
-    // A pending refund; empty `refused_for`: success.
+    // Completes a pending refund. `refused_for` is the cancellation reason; empty if the refund succeeded.
     void settle_refund(refund& refund, std::string refused_for);
     void expire_overdue_payments(); // cancels payments that were not paid or captured in time
 
-    // Of the last 24 hours.
+    // Responses by idempotency key. A key expires after 24 hours.
     cached_response* find_cached_response(const std::string& shop, const std::string& key);
     void cache_response(const std::string& shop, const std::string& key, cached_response response);
 

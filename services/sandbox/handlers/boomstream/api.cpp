@@ -104,13 +104,13 @@ struct boomstream_api::impl
         input.required("email");
         if (const auto& refused = state.settings.refused_email_suffix;
             !refused.empty() && request.email.ends_with(refused))
-            throw failure{"Invalid parameter value: email " + request.email};
+            throw boomstream_error{"Invalid parameter value: email " + request.email};
         if (state.settings.quota_exceeded)
-            throw failure{"Buyer limit exceeded"};
+            throw boomstream_error{"Buyer limit exceeded"};
         const auto result = project.add_buyer(
             request, state.now(), state.random, !state.settings.duplicate_buyers, state.settings.same_email);
         if (!result)
-            throw failure{error_message_of(result.error())};
+            throw boomstream_error{error_message_of(result.error())};
         info.detail = request.subscription + (result->is_new ? " + " : " = ") + request.email;
         if (state.settings.false_success && result->is_new)
             static_cast<void>(project.delete_buyer(request.subscription, result->buyer->hash, state.now()));
@@ -123,7 +123,7 @@ struct boomstream_api::impl
         input.required("hash");
         const auto result = project.update_buyer(request, state.now());
         if (!result)
-            throw failure{error_message_of(result.error())};
+            throw boomstream_error{error_message_of(result.error())};
         info.detail = request.subscription + " ~ " + (*result)->email;
         return buyer_json(**result, "Buyer updated", input);
     }
@@ -133,7 +133,7 @@ struct boomstream_api::impl
         const auto code = input.required("code");
         const auto result = project.delete_buyer(code, without_hyphens(input.required("hash")), state.now());
         if (!result)
-            throw failure{error_message_of(result.error())};
+            throw boomstream_error{error_message_of(result.error())};
         info.detail = code + " -";
         return json{{"Message", "Buyer deleted"}};
     }
@@ -142,7 +142,7 @@ struct boomstream_api::impl
     {
         const auto* const subscription = project.find_subscription(input.required("code"));
         if (subscription == nullptr)
-            throw failure{make_error_code(ppv_errc::unknown_subscription).message()};
+            throw boomstream_error{make_error_code(ppv_errc::unknown_subscription).message()};
         return *subscription;
     }
 
@@ -162,7 +162,7 @@ struct boomstream_api::impl
         const auto& subscription = require_subscription(project, input);
         for (const std::string name : {"media", "email", "hash"})
             if (state.settings.info_needs_buyer && input.text(name).empty())
-                throw failure{"Parameter " + name + " is required"};
+                throw boomstream_error{"Parameter " + name + " is required"};
         auto item = subscription_json(subscription);
         return json{{"Items", json{{"Item", std::move(item)}}}}; // only this shape was recorded
     }
@@ -194,7 +194,7 @@ struct boomstream_api::impl
         for (const auto& media : input.list("media")) {
             const auto result = project.attach_media(code, media);
             if (!result)
-                throw failure{error_message_of(result.error())};
+                throw boomstream_error{error_message_of(result.error())};
             items.push_back(json{{"Code", media}});
         }
         if (input.version == "1.2")
@@ -206,7 +206,7 @@ struct boomstream_api::impl
     {
         const auto result = project.detach_media(input.required("code"), input.required("media"));
         if (!result)
-            throw failure{error_message_of(result.error())};
+            throw boomstream_error{error_message_of(result.error())};
         return json{{"Message", "Media deleted"}};
     }
 
@@ -216,13 +216,13 @@ struct boomstream_api::impl
             subscription.name = *name;
         if (const auto type = input.optional("subscription_type")) {
             if (*type != "subscription" && *type != "password" && *type != "collection")
-                throw failure{"Invalid parameter value: subscription_type"};
+                throw boomstream_error{"Invalid parameter value: subscription_type"};
             subscription.type = *type;
         }
         if (const auto word = input.optional("type")) {
             const auto kind = base::find_enum<subscription_kind>(*word);
             if (!kind)
-                throw failure{"Invalid parameter value: type"};
+                throw boomstream_error{"Invalid parameter value: type"};
             subscription.kind = *kind;
         }
         if (const auto period = input.integer("period"))
@@ -238,7 +238,7 @@ struct boomstream_api::impl
                 return;
             const auto parsed = parse_moscow_time(*text, time_of_day);
             if (!parsed)
-                throw failure{std::string("Invalid parameter value: ") + name};
+                throw boomstream_error{std::string("Invalid parameter value: ") + name};
             out = *parsed;
         };
         time("access_expire", "23:59:59", subscription.expires_at);
@@ -251,7 +251,7 @@ struct boomstream_api::impl
         subscription.name = input.required("name");
         input.required("subscription_type");
         if (input.text("period").empty() && input.text("access_expire").empty())
-            throw failure{"Missing required parameter: period"};
+            throw boomstream_error{"Missing required parameter: period"};
         apply_subscription_params(subscription, input);
         do
             subscription.code =
@@ -277,7 +277,7 @@ struct boomstream_api::impl
     {
         const auto result = project.remove_subscription(input.required("code"));
         if (!result)
-            throw failure{error_message_of(result.error())};
+            throw boomstream_error{error_message_of(result.error())};
         return json{{"Message", "Subscription deleted"}};
     }
 
@@ -287,7 +287,7 @@ struct boomstream_api::impl
     {
         const auto* const video = project.find_media(input.required("code"));
         if (video == nullptr)
-            throw failure{make_error_code(ppv_errc::unknown_media).message()};
+            throw boomstream_error{make_error_code(ppv_errc::unknown_media).message()};
         return media_json(*video, input);
     }
 
@@ -332,7 +332,7 @@ struct boomstream_api::impl
         const auto code =
             make_code('U', static_cast<std::int64_t>(state.random.next() % 9'000'000) + 1'000'000, 0);
         uploads[code] = {project.key(), input.required("title")};
-        return json{{"UploadUrl", input.site + "/api/media/file/" + code}};
+        return json{{"UploadUrl", input.base_url + "/api/media/file/" + code}};
     }
 
     // The real form's field and response are unknown. This one takes an MP4 in the field `file`, once.
@@ -409,7 +409,7 @@ struct boomstream_api::impl
                     state.settings.false_assumption, *key_project, found->first, *input, default_handler),
                 false);
         }
-        catch (const failure& f) {
+        catch (const boomstream_error& f) {
             return failure_response(*input, f.message, info);
         }
     }

@@ -17,12 +17,12 @@ nlohmann::ordered_json violate_assumption(std::string_view id, const project& pr
         std::ranges::any_of(project.subscriptions(), has_code_elsewhere))
         return {{"Message", "Buyer added"}};
     if (id == "B3" && method == "ppv/addbuyer" && input.text("email").starts_with("probe-"))
-        throw failure{"Invalid parameter value: email " + input.text("email")};
+        throw boomstream_error{"Invalid parameter value: email " + input.text("email")};
     if (id == "B14" && method == "ppv/delete")
         return {{"Message", "Subscription deleted"}};
     if (id == "B15" && method == "ppv/addbuyer" &&
         std::ranges::count(project.subscriptions(), input.text("code"), &subscription::code) == 0)
-        throw failure{"Access denied"};
+        throw boomstream_error{"Access denied"};
     if (id == "B6" && method == "ppv/updatebuyer")
         input.values.erase("access_expire");
     if (const auto* s = project.find_subscription(input.text("code"));

@@ -11,7 +11,8 @@
 
 namespace coursegate::sandbox {
 
-// Carries out `method` ("ppv/addbuyer") through `default_handler`, so that the assumption `id` is false. Throws `failure`.
+// Carries out `method` ("ppv/addbuyer") through `default_handler`, so that the assumption `id` is false.
+// Throws boomstream_error.
 nlohmann::ordered_json violate_assumption(std::string_view id, const project& project,
     std::string_view method, parameters input,
     const std::function<nlohmann::ordered_json(const parameters&)>& default_handler);

@@ -48,7 +48,7 @@ int days_left(const buyer& buyer)
 json poster_json(const std::string& code, const parameters& input)
 {
     return json{{"Code", "P" + code.substr(1)}, {"Width", "320"}, {"Height", "180"},
-        {"Url", input.site + "/" + code + "/poster.jpg"}};
+        {"Url", input.base_url + "/" + code + "/poster.jpg"}};
 }
 
 std::string player_embed_html(const std::string& code)

@@ -44,7 +44,7 @@ std::string parameters::required(const std::string& name) const
 {
     auto out = text(name);
     if (out.empty())
-        throw failure{"Missing required parameter: " + name};
+        throw boomstream_error{"Missing required parameter: " + name};
     return out;
 }
 
@@ -55,7 +55,7 @@ std::optional<int> parameters::integer(const std::string& name) const
         return std::nullopt;
     const auto value = to_integer(*text);
     if (!value || *value < 0 || *value > 1'000'000)
-        throw failure{"Invalid parameter value: " + name};
+        throw boomstream_error{"Invalid parameter value: " + name};
     return static_cast<int>(*value);
 }
 
@@ -87,7 +87,7 @@ std::optional<parameters> read_parameters(const http::request& request)
     if (const auto version = out.text("ver"); version == "1.1" || version == "1.2")
         out.version = version;
     out.request_uri = request.target;
-    out.site = absolute_url(request, "");
+    out.base_url = absolute_url(request, "");
     return out;
 }
 

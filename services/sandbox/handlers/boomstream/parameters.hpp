@@ -10,8 +10,8 @@
 
 namespace coursegate::sandbox {
 
-// A rejection: HTTP 200 with Status Failed and this message.
-struct failure
+// Thrown to reject an API call. The response is HTTP 200 with the Status "Failed" and this message.
+struct boomstream_error
 {
     std::string message;
 };
@@ -23,12 +23,12 @@ struct parameters
     bool wants_json = false;
     std::string version = "1.0";
     std::string request_uri;
-    std::string site; // the base URL of the images
+    std::string base_url; // the sandbox's own URL, for poster and upload links
 
     std::string text(const std::string& name) const; // the first value; empty: none
     std::optional<std::string> optional(const std::string& name) const;
     std::vector<std::string> list(const std::string& name) const;
-    // Both throw failure.
+    // required() and integer() throw boomstream_error for an invalid parameter.
     std::string required(const std::string& name) const;
     std::optional<int> integer(const std::string& name) const;
 };

@@ -37,7 +37,7 @@ std::string device_of(world& state, const http::request& request)
     return at == std::string::npos ? "" : cookies.substr(at + name.size(), 9);
 }
 
-// A frame of another site needs the first cookie. WebKit drops that one on plain HTTP, and keeps the second.
+// A cross-site iframe needs the first cookie. WebKit drops that one on plain HTTP, and keeps the second.
 void set_device_cookies(http::response& out, const std::string& device)
 {
     out.headers.add("Set-Cookie", "framed_device=" + device + "; Path=/; Secure; SameSite=None");
@@ -134,7 +134,7 @@ http::response show_player(world& state, const http::request& request, response_
     const bool needs_cookie = device.empty() && !has_lost_cookie;
     if (needs_cookie)
         device = state.random.next_digits(9);
-    auto checked = check_video_access(state, code, request, device, true);
+    auto checked = check_video_access(state, code, request, device, /*spend=*/true);
     if (has_lost_cookie && checked.state == playback_result::plays)
         checked.state = playback_result::no_cookie;
     if (checked.video != nullptr)

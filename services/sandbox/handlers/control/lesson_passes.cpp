@@ -63,15 +63,16 @@ http::response simulate_many_passes(world& state, const http::request& request)
             throw conflict_error("lesson", "no gradable step in lesson " + std::to_string(lesson_id));
     }
     const auto at = state.now();
-    std::int64_t steps = 0, whole = 0;
+    std::int64_t steps = 0, completed_lessons = 0;
     for (const auto& [user, lesson_id] : requested_passes) {
         const auto result = state.pass_lesson(classroom, user, lesson_id, 1);
         if (result) {
             steps += result->steps;
-            whole += static_cast<std::int64_t>(result->lessons.size());
+            completed_lessons += static_cast<std::int64_t>(result->lessons.size());
         }
     }
-    return control_response(json{{"steps", steps}, {"lessons", whole}, {"at", base::to_iso8601(at)}});
+    return control_response(
+        json{{"steps", steps}, {"lessons", completed_lessons}, {"at", base::to_iso8601(at)}});
 }
 
 http::response simulate_course_view(world& state, const http::request& request)

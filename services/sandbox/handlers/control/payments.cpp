@@ -25,7 +25,7 @@ any_payment find_any_payment(world& state, const std::string& id)
 {
     state.yookassa.expire_overdue_payments();
     state.crypto_pay.expire_overdue_invoices();
-    state.stripe.expire_session();
+    state.stripe.expire_overdue_sessions();
     any_payment out;
     out.at_stripe = state.stripe.find_session(id);
     out.at_yookassa = state.yookassa.find_payment(id);
@@ -127,7 +127,7 @@ http::response list_all_payments(world& state, const http::request&)
 {
     state.yookassa.expire_overdue_payments();
     state.crypto_pay.expire_overdue_invoices();
-    state.stripe.expire_session();
+    state.stripe.expire_overdue_sessions();
     auto paid = json::array(), returned = json::array();
     for (const auto& p : state.yookassa.payments())
         paid.push_back(payment_summary_json(state, p));

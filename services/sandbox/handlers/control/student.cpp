@@ -118,7 +118,7 @@ json playable_videos_json(
             for (const auto& media : subscription.media) {
                 const auto* const video = project.find_media(media);
                 if (video != nullptr &&
-                    project.check_playback(media, buyer.hash, "", state.now(), false) ==
+                    project.check_playback(media, buyer.hash, "", state.now(), /*spend=*/false) ==
                         playback_result::plays &&
                     (subscription.kind == subscription_kind::group || buyer.media == media))
                     videos.push_back(

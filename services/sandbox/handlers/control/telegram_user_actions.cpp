@@ -181,10 +181,11 @@ http::response simulate_button_press(world& state, const http::request& request)
     telegram::inline_button button{"", "callback_data", data.value_or(""), ""};
     if (row) {
         const auto& rows = button_message->buttons;
-        const auto row_index = static_cast<std::size_t>(*row), next = static_cast<std::size_t>(column);
-        if (row_index >= rows.size() || next >= rows[row_index].size())
+        const auto row_index = static_cast<std::size_t>(*row),
+                   column_index = static_cast<std::size_t>(column);
+        if (row_index >= rows.size() || column_index >= rows[row_index].size())
             throw not_found_error("row", "no such button");
-        button = rows[row_index][next];
+        button = rows[row_index][column_index];
     }
     auto* const from = state.messenger.find_bot(button_message->from);
     if (from == nullptr)
@@ -263,7 +264,7 @@ http::response upgrade_group(world& state, const http::request& request)
     return control_response(json{{"chat", state.messenger.upgrade_to_supergroup(chat, user).id}}, 201);
 }
 
-http::response leave_group(world& state, const http::request& request)
+http::response remove_bot_from_group(world& state, const http::request& request)
 {
     fields body(request.body);
     const auto& user = require_person(state, body);
@@ -330,7 +331,7 @@ std::vector<http::route> telegram_routes(world& state)
         {"POST", "telegram/init-data", create_init_data},
         {"POST", "telegram/groups", add_group},
         {"POST", "telegram/groups/upgrade", upgrade_group},
-        {"POST", "telegram/groups/remove", leave_group},
+        {"POST", "telegram/groups/remove", remove_bot_from_group},
         {"GET", "telegram/ledger", show_bot_ledger},
         {"DELETE", "telegram/ledger", clear_ledger},
     };

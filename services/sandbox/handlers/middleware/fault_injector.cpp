@@ -295,7 +295,7 @@ async::task<http::response> fault_injector::handle_async(
             service == target::telegram ? method_path(request.path) : request.path,
             searched_text(state, service, request));
     auto& fault = decided.fault;
-    const bool responses = !fault || fault->effect.value_or(applies_before_fault(fault->kind));
+    const bool takes_effect = !fault || fault->effect.value_or(applies_before_fault(fault->kind));
     const auto pause = std::chrono::milliseconds(state.settings.latency_ms + decided.latency_ms);
     const auto paused = co_await self->waiting.wait(pause);
     const bool stopped = paused == wait_registry::outcome::stopped;
@@ -311,7 +311,7 @@ async::task<http::response> fault_injector::handle_async(
         entry.fault = "limit";
         out = status_error_for(service, request.path, 429, 1);
     }
-    else if (responses) {
+    else if (takes_effect) {
         out = co_await respond(info);
     }
 

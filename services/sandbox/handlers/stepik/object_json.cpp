@@ -121,7 +121,7 @@ std::optional<json> stepik_objects::course_json(std::int64_t id, const caller& r
         learners += e.is_teacher || e.has_left ? 0 : 1;
     const auto text = std::to_string(id);
     out["id"] = id;
-    out["cover"] = requester.site + "/media/cache/images/courses/" + text + "/cover.png";
+    out["cover"] = requester.base_url + "/media/cache/images/courses/" + text + "/cover.png";
     out["instructors"] = json::array({from.owner});
     out["authors"] = json::array({from.owner});
     out["owner"] = from.owner;
@@ -193,7 +193,7 @@ std::optional<json> stepik_objects::section_json(std::int64_t id) const
             out["progress"] = "79-" + std::to_string(id);
             out["title"] = section.title;
             out["slug"] = slug(section.title, id);
-            set_dates(out, section.dates, true, world_.now());
+            set_dates(out, section.dates, /*are_own=*/true, world_.now());
             return out;
         }
     }
@@ -218,7 +218,7 @@ std::optional<json> stepik_objects::unit_json(std::int64_t id) const
                 out["lesson"] = lesson.id;
                 out["assignments"] = assignments;
                 out["position"] = position;
-                set_dates(out, section.dates, false, world_.now());
+                set_dates(out, section.dates, /*are_own=*/false, world_.now());
                 return out;
             }
         }

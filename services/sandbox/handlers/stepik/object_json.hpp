@@ -16,7 +16,7 @@ namespace coursegate::sandbox {
 struct caller
 {
     std::int64_t account = 0; // 0: anonymous
-    std::string site{};       // the base URL of the images
+    std::string base_url{};   // the sandbox's own URL, for image links
 };
 
 // "2025-07-01T09:00:00Z" or with three digits of fraction.

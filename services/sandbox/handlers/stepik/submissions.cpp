@@ -11,7 +11,8 @@ namespace {
 
 using json = nlohmann::ordered_json;
 
-// An id consists of the course's index and the submission's. The offset exposes a client that confuses the two kinds of ids.
+// An id consists of the course's index and the submission's index.
+// The offset exposes a client that confuses the two kinds of ids.
 constexpr std::int64_t ids_per_course = 100'000'000, attempt_offset = 50'000'000;
 constexpr std::chrono::minutes listing_delay{10};
 

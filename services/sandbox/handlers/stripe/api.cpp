@@ -306,7 +306,7 @@ try {
     if (found == state.stripe.accounts.end())
         throw stripe::api_error(401, "", "Invalid API Key provided.");
     const auto& account = found->first; // its first key, which stays its name when the key is rotated
-    state.stripe.expire_session();
+    state.stripe.expire_overdue_sessions();
     return request.method == "POST"
                ? post_idempotently(state, account, request)
                : stripe_response(200, format_stripe_json(handle_stripe_get(state, account, request)));

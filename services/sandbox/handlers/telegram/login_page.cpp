@@ -10,8 +10,8 @@ namespace {
 
 constexpr std::size_t max_login_choices = 60;
 
-// Goes on with a consent in the page's fragment, as the real script does, or renders a link. The real widget has a
-// button in a frame, which opens a window.
+// If the URL fragment holds a login result, the script completes the login, as the real one does. Otherwise it renders
+// a link, where the real widget has an iframe with a button that opens a window.
 constexpr auto script = R"(const { src, dataset } = document.currentScript;
 const consent = location.hash.match(/^#tgAuthResult=(.+)/)?.[1].replaceAll('-', '+').replaceAll('_', '/');
 if (consent) location.href = `${dataset.authUrl}&${new URLSearchParams(JSON.parse(atob(consent)))}`;

@@ -18,7 +18,7 @@ public:
     json user_json(std::int64_t id) const;
     json chat_json(std::int64_t id) const;
     json member_json(std::int64_t in_chat, std::int64_t user_id, const telegram::member& member) const;
-    // Whole for its creator only.
+    // Only the link's creator sees the full URL.
     json invite_link_json(const telegram::invite_link& link, std::int64_t viewer) const;
     json message_json(
         const telegram::message& message, const telegram::bot& for_bot, bool with_reply = true) const;

@@ -11,6 +11,10 @@ namespace {
 // As chunk_size and ack_window in media/origin.conf.
 constexpr std::uint64_t origin_chunk_size = 4096, origin_ack_window = 5'000'000;
 constexpr char amf_null = '\x05';
+// Chunk streams and message types (RTMP specification, sections 5.4 and 7.1).
+constexpr char control_chunk_stream = 2, command_chunk_stream = 3;
+constexpr char chunk_size_message = 1, ack_window_message = 5, peer_bandwidth_message = 6,
+               command_message = 20;
 
 std::string to_big_endian(std::uint64_t value, int size)
 {
@@ -47,14 +51,18 @@ std::string rtmp_message(char chunk_stream, char type, const std::string& body)
 
 std::string rtmp_result(const rtmp_command& command, const std::string& values)
 {
-    return rtmp_message(3, 20, amf_string("_result") + command.transaction + values);
+    return rtmp_message(
+        command_chunk_stream, command_message, amf_string("_result") + command.transaction + values);
 }
 
 std::string connect_response(const rtmp_command& command)
 {
-    const auto ack_window = rtmp_message(2, 5, to_big_endian(origin_ack_window, 4));
-    const auto peer_bandwidth = rtmp_message(2, 6, to_big_endian(origin_ack_window, 4) + '\x02');
-    const auto chunk_size = rtmp_message(2, 1, to_big_endian(origin_chunk_size, 4));
+    const auto ack_window =
+        rtmp_message(control_chunk_stream, ack_window_message, to_big_endian(origin_ack_window, 4));
+    const auto peer_bandwidth = rtmp_message(
+        control_chunk_stream, peer_bandwidth_message, to_big_endian(origin_ack_window, 4) + '\x02');
+    const auto chunk_size =
+        rtmp_message(control_chunk_stream, chunk_size_message, to_big_endian(origin_chunk_size, 4));
     const auto server =
         amf_object({{"fmsVer", amf_string("FMS/3,0,1,123")}, {"capabilities", amf_number(31)}});
     const auto status =

@@ -27,7 +27,7 @@ struct offered_key
 // Reads "<show_id>?key=<32 hex digits>", and ignores what an encoder has appended.
 std::optional<offered_key> parse_stream_key(std::string_view text);
 
-// The responses leave the encoder in the state in which nginx's own would, so nginx can take the connection over.
+// Answers the encoder exactly as nginx would, so that nginx can take the connection over after `publish`.
 class rtmp_preamble
 {
 public:

@@ -64,7 +64,7 @@ struct codec_configuration
 
 flv_summary summarize_flv(std::istream& flv, time_span part)
 {
-    // Ffmpeg may count from a slightly later frame.
+    // The first second of a cut part is left out, because ffmpeg may start at a slightly later frame.
     const double begins = part.begins == 0 ? 0 : part.begins + 1;
     codec_configuration video;
     codec_configuration audio;

@@ -18,6 +18,8 @@ struct time_span
     double ends = 0;
 };
 
+inline constexpr time_span whole_file{0, 1e6}; // longer than any recording
+
 struct recorded_segment
 {
     std::filesystem::path file;
@@ -43,10 +45,10 @@ inline bool crosses_go_live(const recorded_segment& segment, const aired_span& s
            span.begins <= segment.written.ends;
 }
 
-// The parts of the segment that lie in `pending` (ascending), in seconds from the segment's start. The name is up to a
-// second earlier than the first frame, so a part of less than a second is dropped, and a part that begins within two
-// seconds begins with the segment, unless those seconds are the preview. A segment of the preview that was closed in
-// time has no part.
+// The parts of the segment that lie in `aired_spans` (ascending), in seconds from the segment's start. The time in the
+// file's name is up to a second earlier than the first frame, so a part of less than a second is dropped, and a part
+// that begins within two seconds begins with the segment, unless those seconds are the preview. A segment of the
+// preview that was closed in time has no part.
 inline std::vector<time_span> spans_to_keep(
     const recorded_segment& segment, const std::vector<aired_span>& aired_spans)
 {

@@ -18,8 +18,8 @@ constexpr double slow_lag_seconds = 2.5;
 constexpr double recovered_lag_seconds = 1.25;
 constexpr double max_lag_seconds = 4;
 
-// Dropped frames make a long segment now and then, so long ones must fill most of the playlist. The verdict then stays
-// until none is left.
+// Dropped frames make a long segment now and then, so long ones must fill most of the playlist. A long interval is then
+// reported until no long segment is left.
 std::optional<double> estimate_keyframe_interval(
     std::optional<double> before, std::span<const playlist_segment> segments)
 {

@@ -58,7 +58,7 @@ rtmp_publisher parse_publisher(std::string_view stream, std::string_view client)
     out.has_rare_video_profile = has_profile_other_than(video, {"Baseline", "Main", "High"});
     out.has_rare_audio_format =
         has_profile_other_than(audio, {"LC", "HE", "HEv2", "SBR"}) || number("channels") > 2;
-    out.bytes = std::clamp<std::int64_t>(number("bytes_in"), 0, std::int64_t{1} << 59); // its bits fit, too
+    out.bytes = std::clamp<std::int64_t>(number("bytes_in"), 0, std::int64_t{1} << 59); // times 8 still fits
     // bw_in, in bit/s, is 0 for the first ten seconds.
     const auto recent = number("bw_in") / 1000;
     out.kbit_per_second =

@@ -30,16 +30,16 @@ async::task<std::pair<stream, stream_analytics>> load_requested_analytics(
     const auto id = site::path_uuid(request, parameter);
     site::query_reader(request).reject_unread_fields();
     co_return co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto s = stream_for_staff_view(tx, viewer, id);
-        return std::pair(s, load_stream_analytics(tx, s));
+        const auto viewed = stream_for_staff_view(tx, viewer, id);
+        return std::pair(viewed, load_stream_analytics(tx, viewed));
     });
 }
 
 std::string format_totals(const std::vector<base::money>& sums, const site::page_translator& tr)
 {
     std::string out;
-    for (const auto& m : sums)
-        out += (out.empty() ? "" : " + ") + base::format_money(m, tr.language());
+    for (const auto& entry : sums)
+        out += (out.empty() ? "" : " + ") + base::format_money(entry, tr.language());
     return out;
 }
 
@@ -59,9 +59,9 @@ std::vector<base::currency> revenue_currencies(const stream_revenue& revenue)
 {
     std::vector<base::currency> out;
     for (const auto& sums : {revenue.sales, revenue.tip})
-        for (const auto& m : sums)
-            if (std::ranges::count(out, m.currency) == 0)
-                out.push_back(m.currency);
+        for (const auto& entry : sums)
+            if (std::ranges::count(out, entry.currency) == 0)
+                out.push_back(entry.currency);
     return out;
 }
 
@@ -111,9 +111,9 @@ nlohmann::json stream_charts_data(const stream& stream, const stream_analytics& 
 
     for (const auto currency : revenue_currencies(analytics.revenue_totals)) {
         site::chart_series revenue{tr.text(msg("Sales and tips"))};
-        for (const auto& m : bars)
-            revenue.values.emplace_back(amount_in_currency(m.revenue_totals.sales, currency) +
-                                        amount_in_currency(m.revenue_totals.tip, currency));
+        for (const auto& entry : bars)
+            revenue.values.emplace_back(amount_in_currency(entry.revenue_totals.sales, currency) +
+                                        amount_in_currency(entry.revenue_totals.tip, currency));
         const std::string code(base::to_string(currency));
         if (std::ranges::max(revenue.values) > 0)
             out.push_back(
@@ -139,7 +139,7 @@ nlohmann::json rating_summary_data(const stream_analytics& analytics, const site
         return nullptr;
     const auto tenths = (sum * 10 + count / 2) / count;
     out.update({{"chart", site::distribution_json(tr, chart)},
-        {"counted", tr.plural(msg("{n} rating"), msg("{n} ratings"), count)},
+        {"rating_count_text", tr.plural(msg("{n} rating"), msg("{n} ratings"), count)},
         {"average", std::to_string(tenths / 10) + (tr.language() == "en" ? "." : ",") +
                         std::to_string(tenths % 10)}});
     return out;
@@ -155,8 +155,8 @@ async::task<http::response> stream_analytics_page(
     const auto minutes = [&](std::int64_t seconds) { return tr.number((seconds + 30) / 60); };
     nlohmann::json data{{"show_id", base::to_string(stream.show_id)}, {"title", stream.title},
         {"header", event_header_data(ctx, viewer, stream, "analytics")}, {"studio", stream.studio_path()},
-        {"is_enabled", stream.has_begun() && !stream.is_over()},
-        {"has_people", site::rights_of(viewer, site::right::students).can_view(stream.course_id)},
+        {"is_on_air", stream.has_begun() && !stream.is_over()},
+        {"may_see_names", site::rights_of(viewer, site::right::students).can_view(stream.course_id)},
         {"admitted", tr.number(audience.eligible_viewer_count)},
         {"watched", tr.number(audience.total_viewer_count)}, {"peak", tr.number(analytics.peak_viewer_count)},
         {"viewers_now", tr.number(audience.viewers_now)}, {"live_minutes", minutes(audience.live_seconds)},
@@ -166,7 +166,7 @@ async::task<http::response> stream_analytics_page(
         {"offer_viewer_count", tr.number(audience.offer_viewer_count)},
         {"bought", tr.number(audience.buyer_count)}, {"has_offers", !analytics.offers.empty()},
         {"revenue_totals", revenue_data(analytics.revenue_totals, tr)},
-        {"rated", rating_summary_data(analytics, tr)}};
+        {"rating_summary", rating_summary_data(analytics, tr)}};
     data["has_begun"] = !analytics.minutes.empty();
     if (!analytics.minutes.empty()) {
         const auto previous = co_await ctx.db.snapshot(

@@ -24,7 +24,7 @@ nlohmann::json rating_form_data(const base::uuid& show_id, const std::optional<r
     return out;
 }
 
-// A form that is sent twice stores the same rating twice.
+// Idempotent: a resent form overwrites the rating with the same one.
 async::task<http::response> handle_rating_form(
     const context& ctx, http::request& request, const visitor& viewer)
 {

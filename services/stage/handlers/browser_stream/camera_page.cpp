@@ -34,7 +34,7 @@ async::task<http::response> browser_stream_page(
         std::vector<std::string> scripts{ctx.pages.asset_path("live_camera.js")};
         add_chat_data(tx, ctx, stream, viewer, data, scripts);
         if (may_encoder_publish(
-                stream, base::now())) // this page must stay in the foreground, so it has the offer, too
+                stream, base::now())) // the author can't leave this page, so it has the sales panel
             add_sales_data(tx, ctx, stream, viewer, data, scripts);
         auto part = ctx.pages.render_content("live_camera", data, reader_of(viewer));
         part.is_wide = true;

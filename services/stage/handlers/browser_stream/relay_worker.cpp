@@ -27,7 +27,7 @@ class relay_worker final : public async::component
 {
 public:
     relay_worker(const async::executor& ex, const context& ctx)
-        : ctx_(ctx), feeds_(ex), loop_(ex, "relays", [this] { return start_pending_relay(); })
+        : ctx_(ctx), relays_(ex), loop_(ex, "relays", [this] { return start_pending_relay(); })
     {
         ctx.db.on_commit(session_pending_topic, loop_.waker());
         ctx.db.wake_when(ingest_session_is_waiting, loop_.waker());
@@ -39,7 +39,7 @@ public:
     async::task<void> stop() override
     {
         co_await loop_.stop();
-        co_await feeds_.close(false); // each feed sees that the loop has stopped, and tells its page
+        co_await relays_.close(/*cancel=*/false); // each relay ends by itself and marks its session lost
     }
 
 private:
@@ -48,24 +48,26 @@ private:
         return ctx_.settings.origin_rtmp_url + "/" + std::string(stream_key(tx, ctx_.keys, show_id).expose());
     }
 
-    // A session that reached another instance wakes nobody here, and waits for the next step.
+    // Claims one waiting session and starts its ffmpeg. Returns the time until the next call. A session that was
+    // created on another instance is found only by polling.
     async::task<std::chrono::microseconds> start_pending_relay()
     {
-        running_.set(static_cast<double>(feeds_.running()));
-        if (std::cmp_less(feeds_.running(), ctx_.settings.max_browser_streams)) {
-            const bool is_last_slot = std::cmp_equal(feeds_.running() + 1, ctx_.settings.max_browser_streams);
+        running_.set(static_cast<double>(relays_.running()));
+        if (std::cmp_less(relays_.running(), ctx_.settings.max_browser_streams)) {
+            const bool is_last_slot =
+                std::cmp_equal(relays_.running() + 1, ctx_.settings.max_browser_streams);
             auto session =
                 co_await ctx_.db.autocommit([shows = relayed_shows_, is_last_slot](db::transaction& tx) {
                     return claim_ingest_session(tx, shows, is_last_slot);
                 });
             if (session) {
                 relayed_shows_.push_back(session->show_id);
-                feeds_.spawn(
+                relays_.spawn(
                     "relay", std::bind_front(&relay_worker::relay_session_to_ffmpeg, this, *session));
                 co_return 0s;
             }
         }
-        co_return feeds_.running() > 0 ? 500ms : db::fallback_interval;
+        co_return relays_.running() > 0 ? 500ms : db::fallback_interval;
     }
 
     async::task<void> relay_session_to_ffmpeg(claimed_session session)
@@ -73,7 +75,7 @@ private:
         BOOST_SCOPE_EXIT_ALL(&)
         {
             std::erase(relayed_shows_, session.show_id);
-            loop_.wake(); // the show's next session may wait
+            loop_.wake(); // the show's next session may be waiting
         };
         auto find_target = [&](db::transaction& tx) { return rtmp_target_url(tx, session.show_id); };
         auto fetch = [&](db::transaction& tx) { return pop_pending_chunks(tx, session.ingest_session_id); };
@@ -81,7 +83,7 @@ private:
             mark_ingest_session_lost(tx, session.ingest_session_id);
         };
         const auto target = co_await ctx_.db.transact(find_target);
-        // After 12 hours the page starts a new session, as after any interruption.
+        // ffmpeg is killed after 12 hours. The page then starts a new session, as after any interruption.
         child_process ffmpeg{
             browser_relay_command(session.container, session.is_h264, target), {.time = 12h}};
         while (!loop_.is_stopping() && !ffmpeg.has_ended()) {
@@ -102,8 +104,8 @@ private:
     const context& ctx_;
     metrics::gauge& running_ = metrics::get_gauge(
         "coursegate_stage_browser_streams", "Browser streams that this instance relays to the origin server");
-    std::vector<base::uuid> relayed_shows_; // whose session has an ffmpeg here
-    async::task_group feeds_;
+    std::vector<base::uuid> relayed_shows_; // the shows that this instance relays now
+    async::task_group relays_;
     async::loop loop_;
 };
 

@@ -1,7 +1,7 @@
 // Runs the ffmpeg processes that relay browser ingest sessions to the origin. Only an instance with MEDIA_DIR has it.
 //
-// A crash kills the processes, and the stream becomes `interrupted`. The page finds its chunks unfetched and begins a new
-// session.
+// A crash kills the processes, and the stream becomes `interrupted`. The page finds its chunks unfetched and begins a
+// new session.
 #pragma once
 
 #include "handlers/context.hpp"

@@ -45,17 +45,18 @@ site::stored_response post_reactions(
 site::stored_response put_chat_rules(
     db::transaction& tx, const http::request& request, const visitor& viewer, site::body_reader& body)
 {
-    const auto s = stream_for_moderation(tx, request, viewer);
+    const auto moderated = stream_for_moderation(tx, request, viewer);
     const auto slow_mode_seconds = body.integer("slow_mode_seconds");
-    set_chat_rules(tx, viewer.as_actor(request), s, slow_mode_seconds, body.flag("is_questions_only"));
+    set_chat_rules(
+        tx, viewer.as_actor(request), moderated, slow_mode_seconds, body.flag("is_questions_only"));
     return {204, ""};
 }
 
 site::stored_response change_chat_pin(
     db::transaction& tx, const http::request& request, const visitor& viewer, site::body_reader& body)
 {
-    const auto s = stream_for_moderation(tx, request, viewer);
-    pin_message(tx, viewer.as_actor(request), s,
+    const auto moderated = stream_for_moderation(tx, request, viewer);
+    pin_message(tx, viewer.as_actor(request), moderated,
         request.method == "PUT" ? std::optional(body.integer("number")) : std::nullopt);
     return {204, ""};
 }
@@ -71,9 +72,9 @@ site::stored_response delete_message(
 site::stored_response create_chat_ban(
     db::transaction& tx, const http::request& request, const visitor& viewer, site::body_reader& body)
 {
-    const auto s = stream_for_moderation(tx, request, viewer);
+    const auto moderated = stream_for_moderation(tx, request, viewer);
     return site::json_response(
-        201, site::json_of(ban_sender(tx, viewer.as_actor(request), s, body.integer("number"))));
+        201, site::json_of(ban_sender(tx, viewer.as_actor(request), moderated, body.integer("number"))));
 }
 
 site::stored_response delete_chat_ban(
@@ -103,9 +104,11 @@ async::task<http::response> list_chat_messages_for_staff(
     query.reject_unread_fields();
     const auto chat = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto stream = stream_for_staff_view(tx, viewer, site::path_uuid(request, "id"));
-        auto out = site::list_response("messages", list_messages_after(tx, stream.show_id, after, limit + 1),
-            limit, std::identity(), [](const nlohmann::json& m) { return m.at("number").dump(); });
-        const auto stored = load_chat_snapshot(tx, {stream.show_id, viewer.user_id, true});
+        auto out =
+            site::list_response("messages", list_messages_after(tx, stream.show_id, after, limit + 1), limit,
+                std::identity(), [](const nlohmann::json& message) { return message.at("number").dump(); });
+        const auto stored =
+            load_chat_snapshot(tx, {.show_id = stream.show_id, .user_id = viewer.user_id, .is_staff = true});
         out.update({{"rules", stored.at("rules")}, {"reactions", stored.at("reactions")},
             {"pinned", stored.at("pinned")}, {"bans", site::json_of(list_chat_bans(tx, stream.course_id))}});
         return out;

@@ -42,7 +42,7 @@ nlohmann::json chat_bans_view(
 {
     auto bans = site::json_of(list_chat_bans(tx, stream.course_id));
     for (auto& ban : bans)
-        ban["writer"] = format_sender_name(ctx, ban, viewer.language);
+        ban["sender_name"] = format_sender_name(ctx, ban, viewer.language);
     return {{"any_bans", !bans.empty()}, {"bans", bans}};
 }
 
@@ -54,14 +54,15 @@ async::task<http::response> render_chat_page(
         nlohmann::json out{{"title", stream.title}, {"path", stream.viewer_page_path()}};
         std::vector<std::string> unused;
         add_chat_data(tx, ctx, stream, viewer, out, unused);
-        out["chat"].update({{"is_alone", true}, {"error", error}});
+        out["chat"].update({{"is_standalone", true}, {"error", error}});
         return out;
     });
     co_return to_response(
         ctx.pages.render_content("live_chat", data, reader_of(viewer)), error.empty() ? 200 : 422);
 }
 
-// Staff read the same batches as viewers, so a name's link has only the message's number.
+// Chat batches are shared with viewers and hold no user ids. So a sender's link has the message's number, and this
+// route redirects staff to the student's page.
 async::task<http::response> redirect_to_sender(
     const context& ctx, http::request& request, const visitor& viewer)
 {
@@ -85,7 +86,7 @@ async::task<http::response> chat_page(const context& ctx, http::request& request
 using chat_action = nlohmann::json (*)(
     db::transaction&, const context&, const http::request&, const visitor&, site::form&);
 
-// One transaction. A page that got no response sends the form again, which changes nothing more.
+// Runs `action` in one transaction. Idempotent, because the page retries a form that got no response.
 async::task<http::response> handle_chat_form(
     chat_action action, const context& ctx, http::request& request, const visitor& viewer)
 {
@@ -194,25 +195,25 @@ void add_chat_data(db::transaction& tx, const context& ctx, const stream& stream
         return;
     auto chat = load_chat_snapshot(tx, *participant);
     for (auto& message : chat["messages"])
-        message.update({{"writer", format_sender_name(ctx, message, viewer.language)},
+        message.update({{"sender_name", format_sender_name(ctx, message, viewer.language)},
             {"sum", format_tip(message, viewer.language)},
             {"has_contact", message.at("is_staff") == false &&
                                 (message.at("tip").is_null() || message.at("name").is_string())}});
     const auto rights = site::rights_of(viewer, site::right::students);
-    const int slow = chat["rules"].value("slow_mode_seconds", 0);
+    const int slow_mode_seconds = chat["rules"].value("slow_mode_seconds", 0);
     chat.update({{"show", base::to_string(stream.show_id)},
         {"idempotency_key", base::to_string(base::new_uuid())}, {"is_host", participant->is_staff},
-        {"is_slow", slow > 0}, {"moderates", rights.can_edit(stream.course_id)},
-        {"blank", {{"writer", ""}, {"text", ""}, {"sum", ""}, {"number", 0}, {"is_staff", false},
+        {"is_slow", slow_mode_seconds > 0}, {"may_moderate", rights.can_edit(stream.course_id)},
+        {"blank", {{"sender_name", ""}, {"text", ""}, {"sum", ""}, {"number", 0}, {"is_staff", false},
                       {"speaker", "#"}}},
         {"error", ""}, {"links_senders", rights.can_view(stream.course_id) && !viewer.is_in_mini_app()},
-        {"downloads", rights.can_view(stream.course_id) &&
-                          site::rights_of(viewer, site::right::exports).can_view(stream.course_id)}});
+        {"may_download", rights.can_view(stream.course_id) &&
+                             site::rights_of(viewer, site::right::exports).can_view(stream.course_id)}});
     if (rights.can_edit(stream.course_id)) {
         chat.update(chat_bans_view(tx, ctx, stream, viewer));
-        for (const int pause : std::set{0, 10, 30, 60, 300, slow})
-            chat["pauses"].push_back(
-                {{"seconds", pause}, {"is_off", pause == 0}, {"is_chosen", pause == slow}});
+        for (const int seconds : std::set{0, 10, 30, 60, 300, slow_mode_seconds})
+            chat["slow_mode_options"].push_back({{"seconds", seconds}, {"is_off", seconds == 0},
+                {"is_chosen", seconds == slow_mode_seconds}});
     }
     data["chat"] = std::move(chat);
     scripts.push_back(ctx.pages.asset_path("live_chat.js"));

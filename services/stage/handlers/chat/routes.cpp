@@ -14,7 +14,7 @@
 namespace coursegate::stage {
 namespace {
 
-constexpr std::chrono::milliseconds batch_poll_interval{255}; // two polls for each pause of close_batch()
+constexpr std::chrono::milliseconds batch_poll_interval{255}; // half of close_batch()'s 500 ms, rounded up
 constexpr int max_batch_polls = 28;                           // a batch is closed after 5 s at the latest
 
 // The request itself closes the batch, so nothing runs while nobody watches. A batch is committed before it is sent:

@@ -31,34 +31,39 @@ struct guard_settings
     unsigned short rtmp_port, rtmps_port, health_port, nginx_rtmp_port, nginx_http_port;
 };
 
-// coursegate-media describes these settings, and supplies their defaults.
+// The script media/coursegate-media describes these settings, and supplies their defaults.
 guard_settings read_guard_settings()
 {
     runtime::environment env;
     const auto port = [&](const char* name) {
         return static_cast<unsigned short>(env.integer(name, "a port", 1, 65535));
     };
-    guard_settings out{env.text("RTMP_HOST", "an IP address"),
-        env.text("RTMPS_CERTIFICATE", "a PEM file", ""), env.text("RTMPS_KEY", "a PEM file", ""),
-        port("RTMP_PORT"), port("RTMPS_PORT"), port("RTMP_HEALTH_PORT"), port("RTMP_INTERNAL_PORT"),
-        port("ORIGIN_PORT")};
+    guard_settings out{.host = env.text("RTMP_HOST", "an IP address"),
+        .certificate_file = env.text("RTMPS_CERTIFICATE", "a PEM file", ""),
+        .key_file = env.text("RTMPS_KEY", "a PEM file", ""),
+        .rtmp_port = port("RTMP_PORT"),
+        .rtmps_port = port("RTMPS_PORT"),
+        .health_port = port("RTMP_HEALTH_PORT"),
+        .nginx_rtmp_port = port("RTMP_INTERNAL_PORT"),
+        .nginx_http_port = port("ORIGIN_PORT")};
     env.throw_if_errors();
     return out;
 }
 
-// Nothing needs saving, so open connections are left to the kernel.
+// The guard has no state to save, so it exits without destructors, and the kernel closes its connections.
 [[noreturn]] void exit_guard(int status)
 {
     log::flush();
     std::_Exit(status);
 }
 
-async::task<void> exit_on_failure(async::task<void> work, const char* settings)
+// `setting_names` are the environment variables that the operator should check after a failure.
+async::task<void> exit_on_failure(async::task<void> work, const char* setting_names)
 try {
     co_await std::move(work);
 }
 catch (const std::exception& error) {
-    log::error("the RTMP guard cannot start", {{"settings", settings}, {"error", error.what()}});
+    log::error("the RTMP guard cannot start", {{"settings", setting_names}, {"error", error.what()}});
     exit_guard(EXIT_FAILURE);
 }
 
@@ -107,13 +112,15 @@ void run_rtmp_guard()
     http::server health(io.get_executor(), health_settings,
         {{"GET", "/ready", std::bind_front(report_ingest_health, std::cref(guard))}});
 
-    asio::posix::stream_descriptor input(io, STDIN_FILENO);
-    input.async_wait(
+    // Standard input is a pipe that nginx holds open and never writes to. It becomes readable only when nginx has
+    // exited, and the guard then exits too.
+    asio::posix::stream_descriptor nginx_pipe(io, STDIN_FILENO);
+    nginx_pipe.async_wait(
         asio::posix::descriptor_base::wait_read, [&](const boost::system::error_code&) { io.stop(); });
     const auto start = [&](async::task<void> work, const char* names) {
         asio::co_spawn(io, exit_on_failure(std::move(work), names), asio::detached);
     };
-    start(accept_encoders(guard, settings.host, settings.rtmp_port, nullptr), "RTMP_HOST, RTMP_PORT");
+    start(accept_encoders(guard, settings.host, settings.rtmp_port, /*tls=*/nullptr), "RTMP_HOST, RTMP_PORT");
     if (!settings.certificate_file.empty())
         start(accept_tls_encoders(guard, settings), "RTMPS_CERTIFICATE, RTMPS_KEY, RTMPS_PORT");
     start(health.start(), "RTMP_HEALTH_PORT");

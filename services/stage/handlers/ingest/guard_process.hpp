@@ -4,7 +4,7 @@
 
 namespace coursegate::stage {
 
-// Exits with 0 when standard input ends, which nginx holds open, and with an error if it cannot start.
+// Exits with 0 when nginx exits, and with an error if it cannot start.
 [[noreturn]] void run_rtmp_guard();
 
 } // namespace coursegate::stage

@@ -61,7 +61,8 @@ async::task<void> replay_preamble(const rtmp_preamble& preamble, rtmp_socket& en
     co_await encoder.write(responses.unread());
 }
 
-// Only the sender ends this. A receiver that has left may still have bytes on their way in the other direction.
+// Ends only when `from` closes. Write errors are ignored, because bytes that `to` sent before it closed may still have
+// to be relayed in the other direction.
 async::task<void> copy_bytes(rtmp_socket& from, rtmp_socket& to)
 {
     std::vector<char> buffer(65'536);
@@ -86,7 +87,7 @@ http::client_settings key_check_settings()
 {
     http::client_settings out;
     out.circuit_after = std::numeric_limits<int>::max(); // encoders reconnect at once after a crash
-    out.proxies.emplace();
+    out.proxies.emplace();                               // no outbound proxy
     return out;
 }
 
@@ -132,7 +133,7 @@ std::shared_ptr<async::semaphore> rtmp_guard::key_checks_of(
 }
 
 // Checks run one at a time and with a pause, so guessed keys take only a part of one of stage's database connections.
-// Networks take turns, so an encoder does not wait behind all guesses of another one.
+// Each client network queues one check at a time, so an encoder does not wait behind all guesses of an attacker.
 async::task<void> rtmp_guard::require_valid_key(const offered_key& key, const std::string& network)
 {
     const auto own_checks = key_checks_of(network, co_await async::this_executor());

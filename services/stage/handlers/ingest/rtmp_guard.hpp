@@ -38,8 +38,8 @@ private:
     http::client http_;
     async::semaphore key_checks_;
     std::map<std::string, std::weak_ptr<async::semaphore>> key_checks_by_network_;
-    fair_slots anonymous_{1000}; // by network
-    fair_slots admitted_{500};   // by show
+    fair_slots anonymous_{1000}; // connections whose key is not checked yet, by client network
+    fair_slots admitted_{500};   // connections with a valid key, by show
 };
 
 } // namespace coursegate::stage

@@ -30,7 +30,7 @@ struct pending_auth
     edge_auth_decision decision{};
 };
 
-// nullopt: no edge of ours has written these headers.
+// nullopt: X-Show or X-Address, which every edge sends, is missing or invalid.
 std::optional<edge_auth_request> parse_edge_auth_request(const http::headers& all)
 {
     const auto show_id = base::parse_uuid(all.get("X-Show").value_or(""));
@@ -38,11 +38,11 @@ std::optional<edge_auth_request> parse_edge_auth_request(const http::headers& al
     if (!show_id || address.empty())
         return std::nullopt;
     // A viewer chooses these bytes, and PostgreSQL would refuse the whole batch for text that is not UTF-8.
-    auto program = all.get("User-Agent").value_or("").substr(0, 300);
-    std::erase_if(program, [](char c) { return c < ' ' || c > '~'; });
+    auto user_agent = all.get("User-Agent").value_or("").substr(0, 300);
+    std::erase_if(user_agent, [](char c) { return c < ' ' || c > '~'; });
     return edge_auth_request{all.get("X-Token").value_or(""), *show_id,
         *base::find_enum_or_fallback<media_purpose>(all.get("X-Purpose").value_or("")),
-        http::networks_of(address).front().name, std::move(program)};
+        http::networks_of(address).front().name, std::move(user_agent)};
 }
 
 // nginx keeps a response until the end of the last second, so max-age=3 lasts up to 4 s.
@@ -85,8 +85,8 @@ public:
             new pending_auth{std::move(*query), async::signal(daemon_.executor())}};
         // A player has a two-second buffer and waits for this response. So an edge with a cached result waits only
         // briefly for PostgreSQL, and the request continues in the background.
-        const bool has_older = request.headers.get("X-Cached") == "EXPIRED";
-        const auto timeout = !has_older ? 8000ms : is_late_ ? 0ms : 500ms;
+        const bool has_cached_result = request.headers.get("X-Cached") == "EXPIRED";
+        const auto timeout = !has_cached_result ? 8000ms : is_late_ ? 0ms : 500ms;
         auto enqueue = [this, pending] { return add_to_batch(pending); };
         if (pending_ < max_pending_auth_requests && daemon_.background().spawn("gate", enqueue)) {
             const bool is_in_time = co_await pending->completed.wait_for(timeout);
@@ -139,11 +139,11 @@ private:
     runtime::slice_daemon& daemon_;
     const context& ctx_;
     async::batcher<std::shared_ptr<pending_auth>> batches_;
-    std::set<base::uuid> checked_; // shows
+    std::set<base::uuid> checked_; // shows whose viewing sessions were validated after checked_since_
     std::chrono::steady_clock::time_point checked_since_{};
     std::size_t pending_ = 0;
     bool is_late_ = false;    // a request has timed out since the last good batch
-    bool is_failing_ = false; // the failure is in the log
+    bool is_failing_ = false; // the current failure is logged already
 };
 
 } // namespace

@@ -7,9 +7,9 @@
 // The token's MD5 checksum, the only kind that nginx's `secure_link` has, filters out forged tokens but grants no
 // access.
 //
-// With authorization, an edge served 0.83 of the viewers that it serves without, by HTTPS, and 0.69 by plain HTTP on
-// loopback. The goal of 0.8 is judged by HTTPS, which viewers use. Caching longer would let a returned ticket play
-// longer, and Lua is not worth it while one core fills 2.5 Gbit/s.
+// Measured cost: with authorization an edge serves 83% as many viewers over HTTPS, which viewers use (the goal is 80%),
+// and 69% over plain HTTP on loopback. Caching longer would let a returned ticket play longer, and Lua is not worth it
+// while one core fills 2.5 Gbit/s.
 #pragma once
 
 #include "handlers/wiring.hpp"

@@ -7,12 +7,12 @@
 //     {"verdict": "other_device", "sentence": "You are watching on a phone. Continue here?", "button": "Watch here"}
 //
 // storage/playback_auth/viewing_sessions.hpp lists the verdicts. Each but "allowed" has a `sentence` in the reader's
-// language; "other_device" and "taken_over" also have a `button`, which sends `take_over=1`. A user who is signed out gets no
-// JSON.
+// language; "other_device" and "taken_over" also have a `button`, which sends `take_over=1`. A user who is signed out
+// gets no JSON.
 //
 // A page asks when it opens, and again after each 403 of an edge: a token belongs to the IP address and user agent
-// that use it first, and expires after a minute without use. A new token ends the old one. Unless the stream is live
-// or away, the video is a 404 for everyone but staff.
+// that use it first, and expires after a minute without use. A new token ends the old one. Unless the stream is live or
+// interrupted, the video is a 404 for everyone but staff.
 //
 // A page without JavaScript has `<video src="/live/{id}/picture.m3u8">` inside <noscript>. That playlist gets a token
 // and names the edge, but never takes over from another device. POST /live/{id}/take-over does that, and redirects

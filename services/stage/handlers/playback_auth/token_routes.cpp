@@ -98,9 +98,9 @@ http::response with_no_store(http::response out)
 async::task<http::response> handle_page_token(
     const context& ctx, http::request& request, const visitor& viewer)
 {
-    auto f = site::submitted_form(request);
-    const token_request params{f.text_or("token", ""), f.text_or("take_over", "") == "1"};
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const token_request params{form.text_or("token", ""), form.text_or("take_over", "") == "1"};
+    form.reject_unread_fields();
     const auto result = co_await request_viewer_token(ctx, site::path_uuid(request, "id"), viewer, params);
     co_return with_no_store(http::response::json(200, result.body));
 }
@@ -131,7 +131,8 @@ async::task<http::response> serve_noscript_playlist(
         "#EXTM3U\n#EXT-X-STREAM-INF:BANDWIDTH=2500000\n" + address + "\n", "application/vnd.apple.mpegurl"));
 }
 
-// The token is discarded. Its session holds the device slot until the same browser's playlist request replaces it.
+// The takeover without JavaScript. The token is discarded, but its viewing session holds the device slot until the same
+// browser's playlist request replaces it.
 async::task<http::response> handle_device_takeover(
     const context& ctx, http::request& request, const visitor& viewer)
 {

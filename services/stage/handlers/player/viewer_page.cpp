@@ -30,13 +30,13 @@ std::int64_t epoch_milliseconds(base::time_point instant)
 
 nlohmann::json stream_header_view(const context& ctx, const stream& stream, const visitor& viewer)
 {
-    const bool is_enabled = stream.state == stream_state::live || stream.state == stream_state::interrupted;
+    const bool is_on_air = stream.state == stream_state::live || stream.state == stream_state::interrupted;
     return {{"show_id", base::to_string(stream.show_id)}, {"title", stream.title},
         {"path", stream.viewer_page_path()}, {"show_path", stream.show_page_path()},
         {"when",
             site::page_translator(ctx.pages, viewer).format_event_time(stream.starts_at, {stream.time_zone})},
-        {"poster", stream.poster_path.value_or("")}, {"is_waiting", !is_enabled && !stream.is_over()},
-        {"is_enabled", is_enabled}, {"is_over", stream.is_over()}, {"is_cancelled", stream.is_cancelled}};
+        {"poster", stream.poster_path.value_or("")}, {"is_waiting", !is_on_air && !stream.is_over()},
+        {"is_on_air", is_on_air}, {"is_over", stream.is_over()}, {"is_cancelled", stream.is_cancelled}};
 }
 
 // The parts that only an admitted viewer gets.
@@ -95,11 +95,11 @@ async::task<http::response> live_now_page(const context& ctx, http::request&, co
         co_return http::response::redirect(streams.front().viewer_page_path());
     nlohmann::json data{{"none", streams.empty() && recordings.empty()}};
     const site::page_translator tr(ctx.pages, viewer);
-    for (const auto& r : recordings)
-        data["recordings"].push_back(
-            {{"title", r.title}, {"path", r.path}, {"when", tr.format_expiry(r.until, {r.time_zone})}});
-    for (const auto& s : streams)
-        data["streams"].push_back(stream_header_view(ctx, s, viewer));
+    for (const auto& recording : recordings)
+        data["recordings"].push_back({{"title", recording.title}, {"path", recording.path},
+            {"when", tr.format_expiry(recording.until, {recording.time_zone})}});
+    for (const auto& listed_stream : streams)
+        data["streams"].push_back(stream_header_view(ctx, listed_stream, viewer));
     co_return to_response(ctx.pages.render_content("live_list", data, reader_of(viewer)));
 }
 

@@ -32,14 +32,15 @@ std::string format_recording_length(int seconds)
 
 nlohmann::json disk_space_view(const site::page_translator& tr, const recording& recording)
 {
-    nlohmann::json out{
-        {"is_paused", recording.is_paused}, {"is_unwatched", !recording.hours_left}, {"room", ""}};
+    nlohmann::json out{{"is_paused", recording.is_paused}, {"is_not_set_up", !recording.hours_left},
+        {"space_left_text", ""}};
     if (recording.hours_left && !recording.is_paused) {
         out["is_low"] = *recording.hours_left < 3;
-        out["room"] = *recording.hours_left == 0
-                          ? tr.text(msg("The disk has space for less than an hour."))
-                          : tr.plural(msg("The disk has space for about {n} hour."),
-                                msg("The disk has space for about {n} hours."), *recording.hours_left);
+        out["space_left_text"] =
+            *recording.hours_left == 0
+                ? tr.text(msg("The disk has space for less than an hour."))
+                : tr.plural(msg("The disk has space for about {n} hour."),
+                      msg("The disk has space for about {n} hours."), *recording.hours_left);
     }
     return out;
 }
@@ -66,7 +67,8 @@ void add_lesson_options(
     db::transaction& tx, const stream& stream, const recording& recording, nlohmann::json& data)
 {
     const auto lessons = list_lesson_options(tx, stream.course_id);
-    data.update({{"chooses", true}, {"lessons", site::json_of(lessons)}, {"has_lessons", !lessons.empty()},
+    data.update({{"may_add_to_lesson", true}, {"lessons", site::json_of(lessons)},
+        {"has_lessons", !lessons.empty()},
         {"course_path", "/admin/courses/" + std::to_string(stream.course_id)}, {"lesson", ""},
         {"may_upload", !recording.upload || has_failed(*recording.upload)},
         {"lesson_id", recording.lesson_id.value_or(0)}, {"boom_media", recording.boom_media.value_or("")}});
@@ -84,19 +86,20 @@ nlohmann::json recording_page_data(
     nlohmann::json data{{"show_id", base::to_string(stream.show_id)}, {"title", stream.title},
         {"own_path", stream.studio_path() + "/recording"},
         {"viewer_path", stream.is_cancelled ? "" : stream.viewer_page_path()},
-        {"is_coming", recording.is_processing()}, {"edits", rights_of(viewer).can_edit(stream.course_id)},
-        {"disk", disk_space_view(tr, recording)}, {"length", format_recording_length(recording.seconds)},
+        {"is_processing", recording.is_processing()},
+        {"may_edit", rights_of(viewer).can_edit(stream.course_id)}, {"disk", disk_space_view(tr, recording)},
+        {"length", format_recording_length(recording.seconds)},
         {"megabytes", tr.number((recording.bytes + 999'999) / 1'000'000)},
         {"remarks", recording_warnings(tr, recording)}};
     data["header"] = event_header_data(ctx, viewer, stream, "recording");
-    data["is"][std::string(base::name_of(recording.state))] = true;
-    data["why"][std::string(recording.problem ? base::name_of(*recording.problem) : "none")] = true;
+    data["recording_state"][std::string(base::name_of(recording.state))] = true;
+    data["problem"][std::string(recording.problem ? base::name_of(*recording.problem) : "none")] = true;
     if (recording.watched_until && *recording.watched_until > tr.now())
         data["watched_until"] = tr.format_event_time(*recording.watched_until);
     if (recording.delete_at) {
         data["delete_at"] = tr.format_day(*recording.delete_at);
         if (const auto people = count_recording_audience(tx, stream.show_id); people > 0)
-            data["loss"] = tr.plural(msg("{n} viewer will lose access to it."),
+            data["access_loss_warning"] = tr.plural(msg("{n} viewer will lose access to it."),
                 msg("{n} viewers will lose access to it."), people);
         const auto extended_until = tr.now() + std::chrono::days(retention_extension_days);
         if (*recording.delete_at < extended_until - std::chrono::days(1))
@@ -123,14 +126,15 @@ std::string issue_download_url(db::transaction& tx, const context& ctx, const vi
     const site::actor& by, const base::uuid& show_id)
 {
     const auto stream = stream_for_staff_view(tx, viewer, show_id);
-    const auto recording = load_recording(tx, show_id, 0);
+    const auto recording = load_recording(tx, show_id, /*keep_days=*/0);
     if (!recording.version)
         throw site::not_found("The recording is not ready.");
     if (viewer.user_id.is_nil())
         throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
             "Downloads require a user. Use the API key of a staff member.");
     const auto token = new_viewer_token(ctx, show_id);
-    if (issue_playback_token(tx, stream, viewer, {.takes_over = true, .is_download = true}, token, 1)
+    if (issue_playback_token(tx, stream, viewer, {.takes_over = true, .is_download = true}, token,
+            /*devices_per_ticket=*/1)
             .verdict != token_verdict::watch)
         throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
             "Too many playback attempts. Try again in ten minutes.");
@@ -167,9 +171,9 @@ async::task<http::response> handle_recording_form(
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     co_return http::response::redirect(co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto s = lock_stream_for_staff(tx, viewer, id);
-        action(tx, viewer.as_actor(request), s);
-        return s.studio_path() + "/recording";
+        const auto target_stream = lock_stream_for_staff(tx, viewer, id);
+        action(tx, viewer.as_actor(request), target_stream);
+        return target_stream.studio_path() + "/recording";
     }));
 }
 
@@ -213,7 +217,7 @@ recording_access load_recording_access(db::transaction& tx, const stream& stream
     const auto until = admitted->is_staff ? std::nullopt : admitted->recording_until;
     if (!admitted->is_staff && (!until || *until <= base::now()))
         return {until ? expired : not_included, until};
-    const auto recording = load_recording(tx, stream.show_id, 0);
+    const auto recording = load_recording(tx, stream.show_id, /*keep_days=*/0);
     if (recording.is_ready())
         return {ready, until};
     const bool may_be_retried = recording.problem && recording.problem != recording_problem::nothing;
@@ -226,8 +230,9 @@ async::task<http::response> viewer_recording_route(
     const auto id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
     co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto s = find_stream(tx, id);
-        return site::json_of(s ? load_recording_access(tx, *s, viewer) : recording_access{});
+        const auto target_stream = find_stream(tx, id);
+        return site::json_of(
+            target_stream ? load_recording_access(tx, *target_stream, viewer) : recording_access{});
     }));
 }
 
@@ -239,7 +244,7 @@ void add_recording_data(db::transaction& tx, const context& ctx, const stream& s
     const auto access = load_recording_access(tx, stream, viewer);
     const bool is_ready = access.state == recording_access_state::ready;
     data["recording"] = {{"file", is_ready ? "recording/index.m3u8" : ""},
-        {"is_coming", access.state == recording_access_state::processing},
+        {"is_processing", access.state == recording_access_state::processing},
         {"has_ended", access.state == recording_access_state::expired},
         {"is_not_included", access.state == recording_access_state::not_included},
         {"is_missing", access.state == recording_access_state::none && stream.is_over()},
@@ -252,15 +257,15 @@ void add_disk_space_data(db::transaction& tx, const context& ctx, const stream& 
     nlohmann::json& data)
 {
     if (!stream.is_over())
-        data["disk"] =
-            disk_space_view(site::page_translator(ctx.pages, viewer), load_recording(tx, stream.show_id, 0));
+        data["disk"] = disk_space_view(
+            site::page_translator(ctx.pages, viewer), load_recording(tx, stream.show_id, /*keep_days=*/0));
 }
 
 void wire_recording(wiring& wiring)
 {
     const auto by = site::with_context(wiring.ctx);
-    const auto action_handler = [&wiring](auto use, recording_action action) {
-        return std::bind_front(use, action, std::cref(wiring.ctx));
+    const auto action_handler = [&wiring](auto handler, recording_action action) {
+        return std::bind_front(handler, action, std::cref(wiring.ctx));
     };
     const std::string page = "/admin/events/{id}/live/recording";
     const std::string api = "/v1/streams/{show_id}/recording";

@@ -67,7 +67,7 @@ private:
     std::set<std::string> running_;
 };
 
-// Keeps nothing between two calls, so a crash loses nothing.
+// Runs every second. All its state is in the database and the folder, so a crash loses nothing.
 async::task<void> recorder::poll_media_folder()
 {
     if (!lock_.try_acquire())
@@ -83,7 +83,8 @@ async::task<void> recorder::poll_media_folder()
         "coursegate_recording_hours_left", "Hours of recording that fit in the free space of MEDIA_DIR");
     hours_gauge.set(hours);
     const auto status = co_await ctx_.db.autocommit([&](db::transaction& tx) {
-        return poll_recorder_status(tx, hours, free_bytes < reserve, free_bytes >= reserve * 1.1);
+        return poll_recorder_status(
+            tx, hours, /*is_full=*/free_bytes < reserve, /*has_space=*/free_bytes >= reserve * 1.1);
     });
     if (status.has_files_work)
         start_job("joining", &recorder::assemble_recording);
@@ -99,7 +100,7 @@ async::task<void> recorder::poll_media_folder()
         co_await sweep_segments(std::move(segments), status.is_paused);
 }
 
-// Each job runs once at a time, and is cancelled when the daemon stops.
+// Does nothing if the job is still running. A job is cancelled when the daemon stops.
 void recorder::start_job(const char* name, job work)
 {
     if (running_.insert(name).second)
@@ -112,10 +113,10 @@ async::task<void> recorder::run_job(const char* name, job work)
     co_await (this->*work)();
 }
 
-// Deletes the closed segments that no recording needs: rehearsals, what came while the disk was full, and what is
-// joined. Only a committed row makes a segment unneeded, so no crash loses one. A segment that must not grow, or that
-// holds the preview of a stream that is live now, is closed; nginx begins a new one at the next keyframe, and the
-// viewers notice nothing.
+// Deletes the closed segments that no recording needs: those of previews, those written while the disk was full, and
+// those already concatenated. Only a committed row makes a segment unneeded, so no crash loses one. A segment that must
+// not grow, or that holds the preview of a stream that is live now, is closed; nginx begins a new one at the next
+// keyframe, and the viewers notice nothing.
 async::task<void> recorder::sweep_segments(std::vector<recorded_segment> segments, bool is_paused)
 {
     std::map<base::uuid, const recorded_segment*> newest;
@@ -173,7 +174,7 @@ async::task<void> recorder::assemble_recording()
         std::vector<concat_input> inputs;
         if (claimed->version) {
             const auto earlier = folder / (base::to_string(*claimed->version) + ".mp4");
-            inputs.push_back({earlier, {0, 1e6}, std::filesystem::file_size(earlier)});
+            inputs.push_back({earlier, whole_file, std::filesystem::file_size(earlier)});
         }
         for (const auto& segment : list_recorded_segments(dir_))
             if (segment.show_id == claimed->show_id)
@@ -186,7 +187,8 @@ async::task<void> recorder::assemble_recording()
                     inputs.push_back({segment.file, part, segment.bytes, summary});
                 }
         std::filesystem::create_directories(folder);
-        result = co_await concat_segments(std::move(inputs), stem, claimed->attempt_count > 3);
+        result =
+            co_await concat_segments(std::move(inputs), stem, /*skips_failures=*/claimed->attempt_count > 3);
         const auto flush = [stem] {
             publish_recording(stem);
             return static_cast<std::int64_t>(std::filesystem::file_size(stem + ".mp4"));

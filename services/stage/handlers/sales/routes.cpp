@@ -9,8 +9,8 @@
 namespace coursegate::stage {
 namespace {
 
-// billing publishes the event with each payment. A crash before COMMIT: the event comes again. If the event is lost,
-// the sweep posts the tip.
+// Posts a paid tip to the chat; billing publishes the event with each payment. After a crash before COMMIT the event is
+// redelivered. If it is lost, reconcile_and_post_tips() posts the tip.
 struct on_tip_paid
 {
     db::pool& db;

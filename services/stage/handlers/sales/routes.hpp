@@ -13,7 +13,7 @@ namespace coursegate::stage {
 
 void wire_sales(wiring& wiring);
 
-// Sets data["money"] for live_offer.part.html: the card, and the tip form. Only for someone who may watch.
+// Sets data["offer_card"] for live_offer.part.html: the card, and the tip form. Only for someone who may watch.
 void add_offer_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& viewer,
     nlohmann::json& data, std::vector<std::string>& scripts);
 

@@ -67,7 +67,7 @@ async::task<http::response> sales_page(const context& ctx, http::request& reques
     co_return co_await render_sales_page(ctx, viewer, site::path_uuid(request, "id"), std::string());
 }
 
-// The item is listed first, because the sweep may not have seen a new show.
+// The tip product is created first, because the periodic reconciliation may not have seen a new show yet.
 void update_tip_setting(
     db::transaction& tx, const context& ctx, const site::actor& by, const stream& stream, bool is_enabled)
 {
@@ -213,17 +213,17 @@ void add_sales_data(db::transaction& tx, const context& ctx, const stream& strea
     const auto tip = find_tip_product(tx, stream.show_id).value_or(tip_product{});
     nlohmann::json sales{{"action", stream.studio_path() + "/sales"},
         {"may_change", rights_of(viewer).can_edit(stream.course_id)}, {"has_products", !products.empty()},
-        {"accepts_tips", tip.is_enabled}, {"can_be_thanked", !tip.currencies.empty()},
-        {"bought", order_totals_view(orders, false, viewer.language)},
-        {"thanked", order_totals_view(orders, true, viewer.language)}, {"has_orders", !orders.empty()},
-        {"error", ""}};
+        {"accepts_tips", tip.is_enabled}, {"can_receive_tips", !tip.currencies.empty()},
+        {"order_totals", order_totals_view(orders, /*is_tip=*/false, viewer.language)},
+        {"tip_totals", order_totals_view(orders, /*is_tip=*/true, viewer.language)},
+        {"has_orders", !orders.empty()}, {"error", ""}};
     if (const auto shown_product = std::ranges::find_if(products, &offerable_product::is_shown);
         shown_product != products.end())
         sales["shown"] = shown_offer_data(tx, ctx, stream, viewer, *shown_product);
     else if (!products.empty() && rights_of(viewer).can_edit(stream.course_id))
         sales["form"] = offer_form_data(tx, tr, stream, viewer, products);
     for (std::size_t i = 0; i < std::min(orders.size(), max_listed_orders); ++i)
-        sales["orders"].push_back({{"what", orders[i].title}, {"is_tip", orders[i].is_tip},
+        sales["orders"].push_back({{"order_title", orders[i].title}, {"is_tip", orders[i].is_tip},
             {"at", tr.format_time(orders[i].paid_at)}, {"is_refunded", orders[i].refunded > 0},
             {"paid", base::format_money(orders[i].to_money(orders[i].amount), viewer.language)}});
     data["sales"] = std::move(sales);

@@ -26,7 +26,7 @@ bool pays_in_stars(const visitor& viewer)
     return viewer.is_in_mini_app(); // Telegram allows no other currency there
 }
 
-// The likeliest first, as in billing's shop.
+// The currency that the viewer most likely pays in comes first, as in billing's shop.
 std::vector<std::string> preferred_currencies(const visitor& viewer)
 {
     std::vector<std::string> out{"EUR", "USD", "RUB", "UAH", "USDT", "TON", "XTR"};
@@ -95,7 +95,7 @@ async::task<http::response> handle_tip_form(const context& ctx, http::request& r
             if (std::ranges::count(item.currencies, currency) == 0)
                 throw site::validation_error(
                     "currency", texts::msg("The seller does not accept this payment method."));
-            // Billing knows the limits.
+            // Checks only the format: billing checks the minimum and maximum.
             site::parse_money_input(amount, base::parse_currency(currency).value(), "amount");
             next_url = "/shop/" + base::to_string(item.product_id) + "?from=live-" +
                        std::to_string(stream.number) + "&amount=" + base::percent_encode(amount) +
@@ -196,11 +196,11 @@ void add_offer_data(db::transaction& tx, const context& ctx, const stream& strea
 {
     // All viewers share the batches, so the page itself must know which later offers to skip.
     const auto redundant = redundant_product_paths(tx, viewer.user_id);
-    data["money"] = offer_card_data(
+    data["offer_card"] = offer_card_data(
         ctx, stream, offer_unless_redundant(load_current_offer(tx, stream.show_id), redundant), viewer);
-    data["money"]["redundant"] = redundant;
-    data["money"]["pays_in_stars"] = pays_in_stars(viewer);
-    data["money"]["tip"] = tip_form_data(tx, stream, viewer);
+    data["offer_card"]["redundant"] = redundant;
+    data["offer_card"]["pays_in_stars"] = pays_in_stars(viewer);
+    data["offer_card"]["tip"] = tip_form_data(tx, stream, viewer);
     scripts.push_back(ctx.pages.asset_path("live_offer.js"));
 }
 

@@ -32,7 +32,8 @@ struct rtmp_callback
 };
 
 // The origin appends the encoder's own arguments to its form, so a second `name`, `app`, `call` or `clientid` is an
-// attack; form::parse rejects it. The name becomes a folder, so it has one spelling.
+// attack; form::parse rejects it. The origin uses the name as a folder name, so only the canonical spelling of a UUID
+// is accepted.
 std::optional<rtmp_callback> parse_rtmp_callback(const http::request& request)
 try {
     auto form = site::form::parse(request.body);
@@ -69,8 +70,8 @@ async::task<http::response> handle_key_check(const context& ctx, http::request& 
     co_return http::response::text(403, "");
 }
 
-// Every rejection is the same. A crash before COMMIT changes nothing, and the origin asks again. After COMMIT the
-// origin asks again, too, or gives up; the loop then finds that the encoder is missing.
+// nginx's on_publish callback. Every rejection is a bare 403. After a crash the origin retries; if it gives up after
+// the COMMIT, poll_origin() finds that the encoder is missing.
 async::task<http::response> handle_publish_start(
     const context& ctx, std::shared_ptr<origin_client> origin, http::request& request)
 {
@@ -84,7 +85,7 @@ async::task<http::response> handle_publish_start(
     count_publish_request(is_admitted);
     if (!is_admitted)
         co_return http::response::text(403, "");
-    // An earlier connection may hang.
+    // Drops the stream's previous connection, which may be hanging.
     co_await origin->disconnect_publisher(base::to_string(call->show_id), std::nullopt);
     co_return http::response::text(200, "");
 }
@@ -126,8 +127,8 @@ async::task<void> measure_audio_level(const context& ctx, segments_by_name& segm
     }
 }
 
-// Each step may be repeated, so after a crash the next round of any instance does what is left.
-async::task<void> poll_origin(const context& ctx, origin_client& origin, const streams_snapshot& round)
+// Each step is idempotent, so after a crash the next round of any instance does what is left.
+async::task<void> poll_origin(const context& ctx, origin_client& origin, const streams_snapshot& streams)
 {
     const auto xml = co_await origin.get("/stat");
     auto publishers = parse_publishers(xml.value_or(""));
@@ -136,12 +137,12 @@ async::task<void> poll_origin(const context& ctx, origin_client& origin, const s
         co_return;
     }
     co_await ctx.db.autocommit(
-        [&](db::transaction& tx) { record_origin_worker(tx, parse_origin_worker(*xml), round.now); });
+        [&](db::transaction& tx) { record_origin_worker(tx, parse_origin_worker(*xml), streams.now); });
     segments_by_name segments;
     std::map<std::string, encoder_timing> timings;
     for (const auto& publisher : *publishers) {
-        const auto encoder = round.encoders.find(publisher.name);
-        if (encoder == round.encoders.end() || encoder->second.encoder_id != publisher.client_id)
+        const auto encoder = streams.encoders.find(publisher.name);
+        if (encoder == streams.encoders.end() || encoder->second.encoder_id != publisher.client_id)
             continue;
         const auto playlist = co_await origin.get("/hls/" + publisher.name + "/index.m3u8");
         segments[publisher.name] = parse_segments(playlist.value_or(""),
@@ -149,7 +150,7 @@ async::task<void> poll_origin(const context& ctx, origin_client& origin, const s
         timings[publisher.name] = assess_timing(encoder->second.timing, segments[publisher.name]);
     }
     const auto to_disconnect = co_await ctx.db.autocommit(
-        [&](db::transaction& tx) { return reconcile_with_origin(tx, *publishers, timings, round.now); });
+        [&](db::transaction& tx) { return reconcile_with_origin(tx, *publishers, timings, streams.now); });
     for (const auto& publisher : to_disconnect)
         co_await origin.disconnect_publisher(publisher.name, publisher.client_id);
     if (!segments.empty() && !ctx.settings.media_dir.empty())
@@ -158,15 +159,15 @@ async::task<void> poll_origin(const context& ctx, origin_client& origin, const s
 
 async::task<std::chrono::microseconds> poll_streams(const context& ctx, std::shared_ptr<origin_client> origin)
 {
-    auto round = co_await ctx.db.transact(advance_stream_states);
-    if (!round.counts_by_state.empty() || !round.encoders.empty())
-        co_await poll_origin(ctx, *origin, round);
+    auto streams = co_await ctx.db.transact(advance_stream_states);
+    if (!streams.counts_by_state.empty() || !streams.encoders.empty())
+        co_await poll_origin(ctx, *origin, streams);
     for (const auto& [state, name] : base::enumerators<stream_state>)
         if (state != stream_state::ended)
             metrics::get_gauge("coursegate_streams", "Streams that are live or start within three hours",
                 {{"state", std::string(name)}})
-                .set(static_cast<double>(round.counts_by_state[state]));
-    co_return std::chrono::seconds(round.encoders.empty() ? 10 : 2);
+                .set(static_cast<double>(streams.counts_by_state[state]));
+    co_return std::chrono::seconds(streams.encoders.empty() ? 10 : 2);
 }
 
 } // namespace

@@ -31,21 +31,21 @@ nlohmann::json studio_status_data(
     const auto now = base::now();
     auto out = stream_status_json(tx, stream);
     out.update({{"is_" + std::string(base::name_of(stream.state)), true},
-        {"is_cancelled", stream.is_cancelled}, {"edits", rights_of(viewer).can_edit(stream.course_id)},
+        {"is_cancelled", stream.is_cancelled}, {"may_edit", rights_of(viewer).can_edit(stream.course_id)},
         {"may_end", may_end_stream(stream, now)}, {"may_reopen", may_reopen_stream(stream, now)},
-        {"takes_encoder", may_encoder_publish(stream, now)},
+        {"accepts_encoder", may_encoder_publish(stream, now)},
         {"is_late", stream.is_late(now) && may_encoder_publish(stream, now)}});
     if (const int waiting = stream.is_late(now) ? count_viewers(tx, stream.show_id) : 0; waiting > 0)
         out["waiting_viewers"] = waiting;
     add_disk_space_data(tx, ctx, stream, viewer, out);
-    if (auto& arrival = out["encoder_statistics"]; !arrival.is_null()) {
-        for (const auto& name : nlohmann::json(arrival["findings"]))
-            arrival["has_" + name.get<std::string>()] = true;
-        arrival["is_fine"] = arrival["findings"].empty() && !arrival["peak_db"].is_null();
-        arrival["has_level"] = !arrival["peak_db"].is_null();
-        arrival["has_size"] = arrival["width"] != 0;
-        if (!arrival["keyframe_seconds"].is_null())
-            arrival["seconds"] = std::lround(arrival["keyframe_seconds"].get<double>());
+    if (auto& statistics = out["encoder_statistics"]; !statistics.is_null()) {
+        for (const auto& name : nlohmann::json(statistics["findings"]))
+            statistics["has_" + name.get<std::string>()] = true;
+        statistics["is_fine"] = statistics["findings"].empty() && !statistics["peak_db"].is_null();
+        statistics["has_level"] = !statistics["peak_db"].is_null();
+        statistics["has_size"] = statistics["width"] != 0;
+        if (!statistics["keyframe_seconds"].is_null())
+            statistics["seconds"] = std::lround(statistics["keyframe_seconds"].get<double>());
     }
     return out;
 }
@@ -58,12 +58,12 @@ async::task<http::response> render_studio_page(
     const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto stream = stream_for_staff_view(tx, viewer, show_id);
         scripts = {ctx.pages.asset_path("live_studio.js")};
-        const bool edits = rights_of(viewer).can_edit(stream.course_id);
+        const bool may_edit = rights_of(viewer).can_edit(stream.course_id);
         nlohmann::json out{{"show_id", base::to_string(show_id)}, {"title", stream.title},
-            {"header", event_header_data(ctx, viewer, stream, "studio")}, {"edits", edits},
+            {"header", event_header_data(ctx, viewer, stream, "studio")}, {"may_edit", may_edit},
             {"studio", studio_status_data(tx, ctx, viewer, stream)}};
         out["studio"]["error"] = error;
-        if (edits && may_encoder_publish(stream, base::now())) {
+        if (may_edit && may_encoder_publish(stream, base::now())) {
             out["studio"]["obs"] = {
                 {"server", ctx.settings.rtmp_url}, {"key", stream_key(tx, ctx.keys, show_id).expose()}};
             record_key_reader(tx, show_id, viewer.user_id);
@@ -93,10 +93,10 @@ async::task<http::response> studio_status_route(
     const auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return studio_status_data(tx, ctx, viewer, stream_for_staff_view(tx, viewer, show_id));
     });
-    const auto key_reader = reader_of(viewer);
+    const auto page_reader = reader_of(viewer);
     const nlohmann::json out{{"state", data["state"]},
-        {"state_html", ctx.pages.render_partial("live_state", data, key_reader)},
-        {"arrival_html", ctx.pages.render_partial("live_health", data, key_reader)}};
+        {"state_html", ctx.pages.render_partial("live_state", data, page_reader)},
+        {"arrival_html", ctx.pages.render_partial("live_health", data, page_reader)}};
     co_return http::response::json(200, out);
 }
 

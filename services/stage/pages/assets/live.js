@@ -242,9 +242,9 @@ async function start() {
   shown = box && { box, leave: new AbortController() };
   if (!box) return;
   const { signal } = shown.leave;
-  const [image, waiting] = await Promise.all([import(box.dataset.picture), import(box.dataset.waiting)]);
-  const Hls = await image.loadHls(box.dataset.hls);
-  if (!signal.aborted) shown.player = new Player(box, { ...image, ...waiting, Hls }, signal);
+  const [playback, waiting] = await Promise.all([import(box.dataset.picture), import(box.dataset.waiting)]);
+  const Hls = await playback.loadHls(box.dataset.hls);
+  if (!signal.aborted) shown.player = new Player(box, { ...playback, ...waiting, Hls }, signal);
 }
 
 document.addEventListener('part-shown', start);

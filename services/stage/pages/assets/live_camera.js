@@ -10,7 +10,7 @@ let broadcast = null;
 let sound = null;
 let heardAt = 0;
 let wakeLock = null;
-let takes = null;
+let ingest = null;
 
 // Persists the selected devices, and the stream to resume when the page is reopened.
 const storage = {
@@ -135,7 +135,7 @@ function reportStatus(status) {
 }
 
 async function startStreaming(resumed) {
-  broadcast = new takes.BrowserStream({ url: root.action, csrf: root.elements.csrf.value, media: () => media, reportStatus, resumed });
+  broadcast = new ingest.BrowserStream({ url: root.action, csrf: root.elements.csrf.value, media: () => media, reportStatus, resumed });
   showButton();
   keepAwake();
   await broadcast.run();
@@ -167,9 +167,9 @@ async function maintainChatToken() {
 
 async function init() {
   maintainChatToken();
-  takes = await import(root.dataset.takes);
+  ingest = await import(root.dataset.takes);
   if (!window.isSecureContext) return showMessage('problems', 'insecure');
-  if (!navigator.mediaDevices || !takes.supportedMimeType()) return showMessage('problems', 'old');
+  if (!navigator.mediaDevices || !ingest.supportedMimeType()) return showMessage('problems', 'old');
   part('controls').hidden = false;
   root.onsubmit = (event) => {
     event.preventDefault();

@@ -1,5 +1,6 @@
-// The chat of a live stream. Reads the numbered batches from the edge, tells the page's other scripts of each (`live-batch`),
-// and sends the chat's forms without leaving the page. The player says where the edge is (`live-token`).
+// The chat of a live stream. Reads the numbered batches from the edge, tells the page's other scripts of each
+// (`live-batch`), and sends the chat's forms without leaving the page. The player says where the edge is
+// (`live-token`).
 const maxMessages = 200;
 const maxReactions = 30; // of one kind in one request
 const language = () => document.documentElement.lang;
@@ -9,11 +10,11 @@ const newIdempotencyKey = () => '10000000-1000-4000-8000-100000000000'.replace(/
 // Returns the site's JSON. The form is sent again while no response comes; its key makes that harmless.
 async function post(path, fields) {
   const options = { method: 'POST', body: new URLSearchParams([...fields, ['script', '1']]) };
-  for (let attempt_count = 1; ; attempt_count += 1) {
+  for (let attempt = 1; ; attempt += 1) {
     const response = await (window.miniApp ? window.miniApp.request(`/app${path}`, options) : fetch(path, options)).catch(() => null);
     if (response?.ok) return response.json();
-    if (attempt_count === 4 || response?.status < 429) throw new Error(`no response from ${path}`);
-    await pause(attempt_count * 1000);
+    if (attempt === 4 || response?.status < 429) throw new Error(`no response from ${path}`);
+    await pause(attempt * 1000);
   }
 }
 
@@ -176,10 +177,10 @@ class Chat {
     this.showRule('slow', rules.slow_mode_seconds > 0).lastElementChild.textContent = rules.slow_mode_seconds;
     this.root.querySelector('.chat-composer').hidden = !rules.is_open && !('host' in this.root.dataset);
     this.root.querySelector('.chat-reactions').hidden = !rules.is_open || 'banned' in this.root.dataset;
-    const order = this.root.querySelector('.chat-order form')?.elements; // a colleague may have changed the rules
-    if (!order) return;
-    if (order.slow_mode_seconds.querySelector(`[value="${rules.slow_mode_seconds}"]`)) order.slow_mode_seconds.value = rules.slow_mode_seconds;
-    order.is_questions_only.checked = rules.is_questions_only;
+    const settings = this.root.querySelector('.chat-order form')?.elements; // a colleague may have changed the rules
+    if (!settings) return;
+    if (settings.slow_mode_seconds.querySelector(`[value="${rules.slow_mode_seconds}"]`)) settings.slow_mode_seconds.value = rules.slow_mode_seconds;
+    settings.is_questions_only.checked = rules.is_questions_only;
   }
 
   // Asks for one batch after the other, as long as the page has a token. A response reaches up to the newest batch.

@@ -49,8 +49,8 @@ export class BrowserStream {
   }
 
   record() {
-    // Until the server has answered once, each session is the first of its stream, which alone may replace another
-    // sender.
+    // A `take` is one ingest session, and `mark` names the last one that the server may know. Until the server has
+    // answered once, each session has the number 0, because only that one may replace another sender.
     const take = { browser_stream_id: this.mark?.browser_stream_id ?? crypto.randomUUID(), number: this.mark ? this.mark.take + 1 : 0, blobs: [], isWhole: false };
     if (this.mark) this.mark.take = take.number;
     this.recorder = new MediaRecorder(this.media(), {
@@ -81,7 +81,8 @@ export class BrowserStream {
       let promptSince = performance.now();
       for (let chunk = 0; ; chunk += 1) {
         while (take.blobs.length === 0 && !take.isWhole) await new Promise((wake) => { take.wake = wake; });
-        // All that waits goes as one chunk, so a long round trip makes no queue. An empty chunk ends the session.
+        // All waiting data is sent as one chunk, so that a long round trip builds no backlog. An empty chunk ends the
+        // session.
         const at = take.blobs[0]?.at ?? performance.now();
         const waiting = new Blob(take.blobs.splice(0).map((blob) => blob.data));
         if (waiting.size > MAX_CHUNK_BYTES) take.blobs.push({ data: waiting.slice(MAX_CHUNK_BYTES), at });

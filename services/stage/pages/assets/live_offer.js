@@ -82,7 +82,7 @@ document.addEventListener('live-batch', ({ detail: batch }) => {
 
 // The bot makes the invoice a moment after the order. Returns the invoice's link, or null.
 async function awaitInvoice(purchasePath) {
-  for (let attempt_count = 0; attempt_count < 30; attempt_count += 1) {
+  for (let attempt = 0; attempt < 30; attempt += 1) {
     const response = await window.miniApp.request(`/app/parts${purchasePath}`);
     const page = new DOMParser().parseFromString(await response.text(), 'text/html');
     const link = page.querySelector('a[data-now]');

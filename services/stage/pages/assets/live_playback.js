@@ -171,7 +171,7 @@ export class Recording {
     try {
       this.position = Number(localStorage.getItem(this.key));
     } catch {
-      // a frame of another site may have no storage
+      // localStorage may be blocked in a cross-site iframe
     }
     on('loadedmetadata', () => { if (!Hls) video.currentTime = this.position; });
     on('timeupdate', () => video.readyState > 0 && this.#savePosition(video.ended ? 0 : video.currentTime));

@@ -14,15 +14,15 @@ async function refreshStatus() {
   const path = `/admin/events/${state.closest('[data-live]').dataset.live}/live`;
   const response = await fetch(`${path}/status`, { redirect: 'error', signal: AbortSignal.timeout(15_000) });
   if (!response.ok) throw new Error(`status ${response.status}`);
-  const now = await response.json();
+  const latest = await response.json();
   const before = state.dataset.state;
-  state.dataset.state = now.state;
-  if ((now.state === 'ended') !== (before === 'ended')) window.location.replace(path); // the key has ended, or is new
-  if (before !== now.state && ['rehearsal', 'live'].includes(now.state)) {
+  state.dataset.state = latest.state;
+  if ((latest.state === 'ended') !== (before === 'ended')) window.location.replace(path); // the key has ended, or is new
+  if (before !== latest.state && ['rehearsal', 'live'].includes(latest.state)) {
     document.getElementById('studio-obs')?.removeAttribute('open');
   }
-  render(state, now.state_html);
-  render(document.getElementById('studio-statistics'), now.arrival_html);
+  render(state, latest.state_html);
+  render(document.getElementById('studio-statistics'), latest.arrival_html);
 }
 
 // A single failure, as during a restart of the daemon, is not worth a warning.

@@ -84,8 +84,9 @@ begin
     update stage.origin_health set worker_pid = pid, worker_seen_at = now();
 end $$;
 
--- Reconciles the streams with the origin's response, which was requested at `requested_at`. `seen` has an object for each
--- connection that sends: `name`, `client_id` and the first columns of `encoder_statistics`. Returns the connections to drop.
+-- Reconciles the streams with the origin's response, which was requested at `requested_at`. `seen` has an object for
+-- each connection that sends: `name`, `client_id` and the first columns of `encoder_statistics`. Returns the
+-- connections to drop.
 create or replace function reconcile_with_origin(seen jsonb, requested_at timestamptz) returns table (name text, client_id bigint)
 language plpgsql as $$
 declare
@@ -159,7 +160,7 @@ begin
         and (t.state in ('live', 'interrupted') or s.starts_at < now() + interval '3 hours' and s.ends_at > now());
 end $$;
 
--- The origin's last response also grows old while no stage runs, and then no encoder is let in either.
+-- 'origin_down' is also reported while no instance of stage runs, because no encoder is admitted then either.
 create or replace view studio_problems as
     select 'origin_down' as kind, course_id, null::uuid as user_id, max(answered_at) as since, count(*) as n,
         null::bigint as people, null::text as detail, null::jsonb as reasons
@@ -181,16 +182,18 @@ create or replace view studio_today as
         null::text as currency, null::bigint as amount, s.title, s.time_zone, not s.is_online as is_at_venue
     from current_streams() c join tickets.v_shows s using (show_id);
 
+-- Ends the session with the id `the_take`, unless it has ended, and drops its chunks. Returns the outcome `why`.
 create or replace function end_ingest_session(the_take uuid, why text) returns text language sql as $$
     update stage.ingest_sessions set outcome = coalesce(outcome, why) where ingest_session_id = the_take;
     delete from stage.ingest_chunks where ingest_session_id = the_take;
     select why
 $$;
 
--- Returns 'begun' (the first chunk after the button), 'taken' (also for a chunk that comes again), 'aired' (taken, and
--- the session is the stream's video), 'lost' or 'busy' (the page begins a new session), or 'replaced' (another page or
--- encoder sends now, and the page stops).
--- Only the author's button takes a stream from another sender: else two senders would push each other out forever.
+-- Queues a chunk of a browser stream. `the_filming` is the browser_stream_id, `the_take` the session's number in it,
+-- and `the_piece` the chunk's number. Returns 'begun' (the first chunk after "Start streaming"), 'taken' (also for a
+-- chunk that comes again), 'aired' (taken, and the session is the stream's video), 'lost' or 'busy' (the page begins a
+-- new session), or 'replaced' (another page or encoder sends now, and the page stops). Only a click on "Start
+-- streaming" takes a stream from another sender: otherwise two senders would push each other out forever.
 create or replace function accept_chunk(the_show uuid, the_filming uuid, the_take bigint, the_piece bigint, the_container text,
     has_h264 boolean, the_bytes bytea) returns text language plpgsql as $$
 declare
@@ -211,7 +214,7 @@ begin
             return 'lost';
         end if;
         delete from stage.ingest_sessions where show_id = the_show;
-        -- Chunks of pages that went away before an instance took them.
+        -- Deletes the chunks of pages that were closed before an instance fetched them.
         delete from stage.ingest_chunks where (ingest_session_id, chunk) in (select ingest_session_id, chunk from stage.ingest_chunks
             where received_at < now() - interval '1 minute' for update skip locked);
         insert into stage.ingest_sessions (show_id, browser_stream_id, sequence_number, container, is_h264)

@@ -13,7 +13,8 @@ $$;
 create or replace function device_limit(is_staff boolean, ticket_count integer, per_ticket integer) returns integer
 language sql immutable as $$ select greatest(ticket_count * per_ticket, case when is_staff then 8 end) $$;
 
--- Until when a user has the recording. Infinity: staff. Null: the stream has not ended, or the user has no recording.
+-- Until when a user may watch the recording. Infinity: staff. Null: the stream has not ended, or the user has no
+-- recording.
 create or replace function recording_until(is_staff boolean, recording_days integer, ended_at timestamptz) returns timestamptz
 language sql stable as $$
     select case when is_staff then 'infinity' when recording_days > 0 then ended_at + recording_days * interval '24 hours' end
@@ -45,8 +46,8 @@ returns table (viewing_id uuid, device text, is_elsewhere boolean) language sql 
     order by (session_id = session) is true, seen_at desc offset devices - 1
 $$;
 
--- Gives the token `new_hash` to the viewing of `old_hash`, or to a new viewing. storage/playback_auth/viewing_sessions.hpp lists the
--- verdicts.
+-- Gives the token `new_hash` to the viewing of `old_hash`, or to a new viewing.
+-- storage/playback_auth/viewing_sessions.hpp lists the verdicts.
 create or replace function issue_playback_token(show uuid, person uuid, session uuid, old_hash bytea, new_hash bytea, takes_over boolean,
     per_ticket integer, out verdict text, out other_device text) language plpgsql as $$
 declare
@@ -105,8 +106,8 @@ begin
 end $$;
 
 -- Compares the open viewing sessions of a show with the rights of their people: ends viewing sessions, and corrects
--- the others. Like every writer of several viewing sessions, it locks them in the order of their ids. Rights and changes
--- are looked up in objects. A join would get a nested loop while the statistics are those of the empty table.
+-- the others. Like every writer of several viewing sessions, it locks them in the order of their ids. Rights and
+-- changes are looked up in objects. A join would get a nested loop while the statistics are those of the empty table.
 create or replace function end_invalid_viewings(show uuid, per_ticket integer) returns void language sql as $$
     with permissions as materialized (select jsonb_object_agg(user_id, a) as by_user from stage.authorized_viewers(show) a),
     open as materialized (
@@ -134,8 +135,8 @@ $$;
 
 -- A token belongs to the first IP address and user agent that use it. Returns `clients` with this client bound, or
 -- null if the token belongs to another client. A phone's own player has a different user agent from its browser, so
--- each purpose has its own. A token is loose if its page has asked for it right after a rejection. A loose token takes
--- one address for each purpose and version of IP, because a phone may alternate between IPv4 and IPv6.
+-- each purpose has its own. `allows_any_client` is set if the page asked for the token right after a rejection. Such a
+-- token accepts one address for each purpose and version of IP, because a phone may alternate between IPv4 and IPv6.
 create or replace function bound_clients(clients jsonb, allows_any_client boolean, purpose text, network text, program text) returns jsonb
 language sql stable as $$
     select case when mine || clients = clients || mine then clients || mine end
@@ -207,7 +208,8 @@ begin
         continue when q.purpose = 'recording' and (stage.recording_until(v.is_staff, v.recording_days, q.ended_at) > now()) is not true;
         bound := stage.bound_clients(v.clients, v.allows_any_client, q.purpose, q.network, q.program);
         if bound is null then
-            -- Recorded only where a loose token would help. A plain change of network keeps the next token strict.
+            -- Recorded only where `allows_any_client` would help the next token, which it does not after a plain change
+            -- of network.
             update stage.viewing_sessions set refused_at = now() where viewing_id = v.viewing_id
                 and ((q.network like '%/64') <> (clients ->> 'address' like '%/64') or not clients ? (q.purpose || ' program'));
             continue;

@@ -92,7 +92,7 @@ begin
         and user_id = any (array(select other_id from accounts.v_same_person where user_id = person) || person);
     seconds := ceil(c.slow_mode_seconds - extract(epoch from clock_timestamp() - own.last));
     refusal := case
-        -- The last fifth is for staff and for viewers who have written little.
+        -- The last 10,000 of a chat's 50,000 messages are reserved for staff and for viewers who have written little.
         when c.last_message_number >= 50000
             or own.total >= case when staff then 5000 when c.last_message_number < 40000 then 300 else 10 end then 'full'
         when staff then null
@@ -166,7 +166,7 @@ begin
         and (has_unbatched_changes or last_batch_metadata <> news or clock_timestamp() not between closed_at and closed_at + interval '5 seconds');
 end $$;
 
--- The batches from `pending` to the newest as one. `batch` is null while `pending` is open; `is_ahead`: it has not begun.
+-- The batches from `wanted` to the newest as one. `batch` is null while `wanted` is open; `is_ahead`: it has not begun.
 -- Batch 0, and a span of more than 200 messages, has the last 200 messages and `is_whole`: the reader drops all others
 -- up to the number `last`.
 create or replace function poll_chat_batch(show uuid, wanted bigint, out batch jsonb, out is_ahead boolean) language plpgsql as $$

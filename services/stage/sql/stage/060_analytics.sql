@@ -36,7 +36,8 @@ create or replace view offer_sightings as
     from offer_spans o cross join generate_series(o.first_minute, o.last_minute, interval '1 minute') t (minute)
     join viewed_minutes m using (show_id, minute);
 
--- The orders of stream_orders() that are sales, as billing.v_paid_orders defines them. `offer_id`: the product's last offer before the payment.
+-- The orders of stream_orders() that are sales, as billing.v_paid_orders defines them. `offer_id`: the product's last
+-- offer before the payment.
 create or replace function unrefunded_orders(show uuid) returns table (
     user_id uuid, paid_at timestamptz, currency text, amount bigint, is_tip boolean, offer_id bigint)
 language sql stable as $$

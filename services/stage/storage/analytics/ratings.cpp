@@ -21,6 +21,7 @@ constexpr db::statement upsert_rating{"ratings.upsert_rating", R"(
     insert into stage.ratings (show_id, user_id, stars, comment) values ($1, $2, $3, $4)
     on conflict (show_id, user_id) do update set stars = $3, comment = $4, rated_at = now())"};
 
+// Moves the rows of account $1 to account $2. For the same show the later rating wins, and replay times add up.
 constexpr db::statement move_ratings_and_replays{"ratings.move_ratings_and_replays", R"(
     with rated as (delete from stage.ratings where user_id = $1 returning *),
     played as (delete from stage.replays where user_id = $1 returning *),

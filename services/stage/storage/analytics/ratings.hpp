@@ -25,7 +25,7 @@ bool may_rate(db::transaction& tx, const stream& stream, const base::uuid& user_
 std::optional<rating> find_rating(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
 
 // Replaces the user's rating, and returns it as it is stored. Throws `request_error`: not_found for someone who has
-// not watched such a stream, conflict before the end, or a validation error for "words".
+// not watched such a stream, conflict before the end, or a validation error for "comment".
 rating save_rating(
     db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id, rating submitted);
 

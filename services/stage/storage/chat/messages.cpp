@@ -34,20 +34,21 @@ constexpr db::statement select_messages_after{"stage.select_messages_after", R"(
     select stage.message_json(m) || jsonb_build_object('is_hidden', hidden_in_batch is not null) as message
     from stage.messages m where show_id = $1 and number > $2::bigint order by number limit $3)"};
 
-// Of two rows of reactions for one show, the second stays without an owner, so that the totals stay.
+// Moves the rows of account $1 to account $2. If both have reacted in a show, the row of $1 loses its owner, so that
+// the totals do not change.
 constexpr db::statement move_chat_rows{"stage.move_chat_rows", R"(
-    with said as (update stage.messages set user_id = $2 where user_id = $1),
-    tapped as (update stage.reaction_counts t set user_id = case when not exists (
+    with authored as (update stage.messages set user_id = $2 where user_id = $1),
+    reacted as (update stage.reaction_counts t set user_id = case when not exists (
         select from stage.reaction_counts where show_id = t.show_id and user_id = $2) then $2::uuid end where user_id = $1),
-    doubled as (delete from stage.bans where user_id = $1 and course_id in (select course_id from stage.bans where user_id = $2))
+    duplicate_bans as (delete from stage.bans where user_id = $1 and course_id in (select course_id from stage.bans where user_id = $2))
     update stage.bans set user_id = $2
     where user_id = $1 and course_id not in (select course_id from stage.bans where user_id = $2))"};
 constexpr db::statement hide_messages_everywhere{"stage.hide_messages_everywhere", R"(
     select stage.hide_messages(show_id, null, $1)
     from (select distinct show_id from stage.messages where user_id = $1 order by show_id) written)"};
 constexpr db::statement erase_chat_rows{"stage.erase_chat_rows", R"(
-    with said as (update stage.messages set user_id = null, name = null, text = '', html = null where user_id = $1),
-    tapped as (update stage.reaction_counts set user_id = null where user_id = $1)
+    with authored as (update stage.messages set user_id = null, name = null, text = '', html = null where user_id = $1),
+    reacted as (update stage.reaction_counts set user_id = null where user_id = $1)
     update stage.bans set name = null where user_id = $1)"};
 constexpr db::statement delete_retained_bans{"stage.delete_retained_bans", R"(
     delete from stage.bans

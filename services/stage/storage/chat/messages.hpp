@@ -31,8 +31,8 @@ struct chat_participant
     bool is_staff = false;
 };
 
-// Returns the message as batches have it. The same `idempotency_key` with the same text returns the first message again. Throws
-// `request_error` naming "text" if the text, a rule of the chat or a limit forbids the message.
+// Returns the message as batches have it. The same `idempotency_key` with the same text returns the first message
+// again. Throws `request_error` naming "text" if the text, a rule of the chat or a limit forbids the message.
 nlohmann::json add_chat_message(db::transaction& tx, const chat_participant& by, const std::string& text,
     const base::uuid& idempotency_key);
 
@@ -41,7 +41,8 @@ nlohmann::json add_chat_message(db::transaction& tx, const chat_participant& by,
 void add_tip_message(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id,
     const base::uuid& order_id, const base::money& amount, const std::string& text, bool is_anonymous);
 
-// `counts` are in the order of reaction_kinds. The same `idempotency_key` counts once. Throws `request_error` as add_chat_message().
+// `counts` are in the order of reaction_kinds. The same `idempotency_key` counts once. Throws `request_error` as
+// add_chat_message().
 void add_reactions(db::transaction& tx, const chat_participant& by, const std::vector<std::int64_t>& counts,
     const base::uuid& idempotency_key);
 
@@ -57,7 +58,7 @@ struct batch_poll_result
     std::optional<std::string> batch{}; // JSON; nullopt: the batch is still open, or ahead
     bool is_ahead = false;              // the batch before it is not closed either, or there is no such show
 };
-// Closes a batch if one is due, and returns all batches from `pending` on as one. A single statement.
+// Closes a batch if one is due, and returns all batches from `batch_number` on as one. A single statement.
 batch_poll_result poll_chat_batch(db::transaction& tx, const base::uuid& show_id, std::int64_t batch_number);
 
 void merge_chat_accounts(db::transaction& tx, const base::uuid& from, const base::uuid& to);

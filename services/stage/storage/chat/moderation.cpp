@@ -24,6 +24,7 @@ constexpr db::statement select_named_sender{"stage.select_named_sender", R"(
     where show_id = $1 and number = $2::bigint and user_id is not null and not is_staff and not is_anonymous)"};
 constexpr db::statement call_hide_messages{
     "stage.call_hide_messages", "select stage.hide_messages($1, $2, $3) as hidden"};
+// The update changes nothing. It is there so that an existing ban is returned too.
 constexpr db::statement insert_ban{"stage.insert_ban", R"(
     insert into stage.bans as b (course_id, user_id, name, speaker)
     select $3::bigint, user_id, name, speaker from stage.messages where show_id = $1 and number = $2
@@ -94,9 +95,9 @@ void pin_message(
 
 chat_ban ban_sender(db::transaction& tx, const site::actor& by, const stream& stream, std::int64_t number)
 {
-    const auto writer = lock_and_find_sender(tx, stream, number);
-    const auto user_id = db::get_optional<base::uuid>(writer, "user_id");
-    if (!user_id || db::get<bool>(writer, "is_staff"))
+    const auto sender = lock_and_find_sender(tx, stream, number);
+    const auto user_id = db::get_optional<base::uuid>(sender, "user_id");
+    if (!user_id || db::get<bool>(sender, "is_staff"))
         throw site::validation_error("number", texts::msg("Only viewers can be banned."));
     tx.exec(call_hide_messages, stream.show_id, std::nullopt, user_id);
     auto ban = db::read<chat_ban>(tx.exec(insert_ban, stream.show_id, number, stream.course_id)[0]);

@@ -17,7 +17,7 @@
 
 namespace coursegate::stage {
 
-inline constexpr int max_slow_mode_seconds = 600; // seconds
+inline constexpr int max_slow_mode_seconds = 600;
 
 // Staff see a banned user only by the name shown in the chat.
 struct chat_ban
@@ -48,7 +48,8 @@ void pin_message(
 // Throws `request_error` if there is no such message, or staff wrote it.
 chat_ban ban_sender(db::transaction& tx, const site::actor& by, const stream& stream, std::int64_t number);
 
-// The viewer who wrote the message. Throws `request_error` (not_found) for staff, an anonymous tip or a deleted account.
+// The viewer who wrote the message. Throws `request_error` (not_found) for staff, an anonymous tip or a deleted
+// account.
 base::uuid message_sender(db::transaction& tx, const stream& stream, std::int64_t number);
 
 // Does nothing if the course has no such ban. Hidden messages stay hidden.

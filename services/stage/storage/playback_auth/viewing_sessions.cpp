@@ -25,6 +25,8 @@ constexpr db::statement call_end_invalid_viewings{
 constexpr db::statement call_authorize_edge_requests{
     "stage.call_authorize_edge_requests", "select * from stage.authorize_edge_requests($1, $2, $3, $4, $5)"};
 
+// Moves the minutes of account $1 to account $2. If $2 is null, they go to a random id, which anonymizes them and keeps
+// the show's totals.
 constexpr db::statement move_viewed_minutes{"stage.move_viewed_minutes", R"(
     with gone as (delete from stage.viewed_minutes where user_id = $1 returning *)
     insert into stage.viewed_minutes as m (show_id, user_id, minute, seconds, tickets)
@@ -84,18 +86,18 @@ void end_invalid_viewings(db::transaction& tx, const base::uuid& show_id, int de
 std::vector<edge_auth_decision> authorize_edge_requests(
     db::transaction& tx, const std::vector<edge_auth_request>& requests)
 {
-    std::vector<std::string> hashes, purposes, networks, programs;
+    std::vector<std::string> hashes, purposes, networks, user_agents;
     std::vector<base::uuid> shows;
     for (const auto& request : requests) {
         hashes.push_back(base::sha256(request.token));
         shows.push_back(request.show_id);
         purposes.emplace_back(base::name_of(request.purpose));
         networks.push_back(request.network);
-        programs.push_back(request.user_agent);
+        user_agents.push_back(request.user_agent);
     }
     std::vector<edge_auth_decision> out(requests.size(), {edge_auth_status::denied});
     for (const auto& row : tx.exec(call_authorize_edge_requests, db::bytea_array_param(hashes), shows,
-             purposes, networks, programs))
+             purposes, networks, user_agents))
         out.at(static_cast<std::size_t>(db::get<int>(row, "ordinal") - 1)) = {
             db::get<bool>(row, "is_open") ? edge_auth_status::allowed : edge_auth_status::no_video,
             db::get<std::string>(row, "device_slot"), db::get<std::int64_t>(row, "first_segment")};

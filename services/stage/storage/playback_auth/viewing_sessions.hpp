@@ -111,7 +111,7 @@ struct edge_auth_request
 enum class edge_auth_status
 {
     allowed = 204,
-    no_video = 401, // the token lives, but the stream is waiting, a rehearsal, or over
+    no_video = 401, // the token is valid, but the stream is waiting, a rehearsal, or over
     denied = 403,
     unavailable = 503, // PostgreSQL has not responded
 };

@@ -16,6 +16,7 @@
 namespace coursegate::stage {
 namespace {
 
+// Returns a row if the show is hidden from the user.
 constexpr db::statement select_is_hidden{"stage.select_is_hidden", R"(
     select from tickets.v_shows where show_id = $1 and audience = 'course'
         and not exists (select from tickets.v_show_insiders where show_id = $1 and user_id = $2))"};
@@ -30,7 +31,8 @@ constexpr db::statement call_reconcile_audience{
 constexpr db::statement delete_live_guest{
     "stage.delete_live_guest", "delete from stage.live_guests where user_id = $1"};
 
-// A guest who has the page open, or who has got the ticket after the first minutes, needs no notification.
+// Claims up to 200 viewers of streams that began in the last ten minutes; later a notification is useless.
+// `is_watching`: the viewer has the page open. `is_unsolicited`: the viewer did not ask for a ticket.
 constexpr db::statement mark_notified_viewers{"stage.mark_notified_viewers", R"(
     with due as (
         select g.user_id, g.show_id from stage.live_guests g join stage.streams s using (show_id)
@@ -57,7 +59,7 @@ struct viewer_to_notify
 BOOST_DESCRIBE_STRUCT(
     viewer_to_notify, (), (user_id, show_id, is_unsolicited, course_id, title, started_at, is_watching))
 
-// True: more guests may be due.
+// Returns true if more viewers may be waiting for their notification.
 bool notify_audience_batch(db::transaction& tx)
 {
     using texts::msg;
@@ -67,9 +69,10 @@ bool notify_audience_batch(db::transaction& tx)
             continue;
         const auto id = base::to_string(guest.show_id);
         events::notification_requested notification(
-            events::sender::course_update(guest.course_id, !guest.is_unsolicited), guest.user_id,
-            "stream_began/" + id + "/" + base::to_iso8601(guest.started_at), msg("We are live: “{title}”"),
-            msg("The stream has started. Join now."), {{"title", guest.title}});
+            events::sender::course_update(guest.course_id, /*has_asked=*/!guest.is_unsolicited),
+            guest.user_id, "stream_began/" + id + "/" + base::to_iso8601(guest.started_at),
+            msg("We are live: “{title}”"), msg("The stream has started. Join now."),
+            {{"title", guest.title}});
         notification.topic = "streams";
         notification.set_link("/live/" + id, msg("Watch"));
         notification.course_id = guest.course_id;

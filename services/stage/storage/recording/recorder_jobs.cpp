@@ -33,7 +33,8 @@ constexpr db::statement select_recordings_to_clean_up{"stage.select_recordings_t
 constexpr db::statement update_recording_cleaned_up{"stage.update_recording_cleaned_up",
     "update stage.recordings set is_cleaned_up = true where show_id = $1 and version is not distinct from $2"};
 
-constexpr db::statement update_recording_joining{"stage.update_recording_joining", R"(
+// A row that is `joining` already was interrupted by a crash, and is claimed again.
+constexpr db::statement claim_recording_to_join{"stage.claim_recording_to_join", R"(
     update stage.recordings set state = 'joining', problem = null, retry_at = null, attempt_count = attempt_count + 1,
         next_version = gen_random_uuid(), is_cleaned_up = false
     where show_id = (select show_id from stage.recordings where state in ('pending', 'joining') or retry_at <= now()
@@ -47,7 +48,7 @@ constexpr db::statement update_recording_ready{"stage.update_recording_ready", R
             from unnest(stage.aired_times($1) * stage.paused_times() * tstzmultirange(tstzrange(null, stream_ended_at))) t)
     where show_id = $1 and state = 'joining' and next_version = $2)"};
 
-// Retries back off to an hour. Waiting does not help if there are no segments.
+// Retries back off quadratically, up to an hour. A recording without segments ('nothing') is not retried.
 constexpr db::statement update_recording_failed{"stage.update_recording_failed", R"(
     update stage.recordings set state = 'failed', problem = $3, skipped_segment_count = case when version is null then $4 else skipped_segment_count end,
         retry_at = case when $3 <> 'nothing' then now() + make_interval(mins => least(attempt_count * attempt_count, 60)) end
@@ -55,8 +56,8 @@ constexpr db::statement update_recording_failed{"stage.update_recording_failed",
 
 constexpr db::statement select_unannounced_recording{"stage.select_unannounced_recording",
     "select show_id, version, last_notified_user_id from stage.recordings where state = 'ready' and not is_notified limit 1 for update"};
-// Viewers are notified each time the stream ends. From the third end on, these notifications count against the
-// author's limit.
+// The next 200 viewers after the user $2 (null: from the start). They are notified each time the stream ends. From the
+// third end on, the notifications are unsolicited, and count against the author's limit.
 constexpr db::statement select_recording_viewers{"stage.select_recording_viewers", R"(
     select r.user_id, stage.recording_until(false, max(r.recording_days), s.ended_at) as until,
         not exists (select from tickets.v_requested_tickets t where t.show_id = $1 and t.user_id = r.user_id and t.is_valid)
@@ -65,6 +66,7 @@ constexpr db::statement select_recording_viewers{"stage.select_recording_viewers
     where show_id = $1 and r.why <> 'staff' and (r.user_id > $2) is not false
         and stage.recording_until(false, r.recording_days, s.ended_at) > now()
     group by r.user_id, s.ended_at order by r.user_id limit 200)"};
+// $2 is the last viewer who was notified. Null means that nobody was left, which completes the announcement.
 constexpr db::statement update_recording_announced{"stage.update_recording_announced",
     "update stage.recordings set last_notified_user_id = $2, is_notified = $2::uuid is null where show_id = $1"};
 
@@ -85,8 +87,9 @@ constexpr db::statement update_recordings_expiring{"stage.update_recordings_expi
     returning r.show_id, r.delete_at, was_warned and due_at <= now() as is_due,
         r.deletion_warned_at is not null and r.problem is distinct from 'nothing' as is_near)"};
 
-constexpr db::statement update_uploads_left{
-    "stage.update_uploads_left", "update stage.uploads set ended_at = now() where ended_at is null"};
+constexpr db::statement end_open_uploads{
+    "stage.end_open_uploads", "update stage.uploads set ended_at = now() where ended_at is null"};
+// Claims an upload that web-gateway has prepared, by inserting its row.
 constexpr db::statement insert_upload{"stage.insert_upload", R"(
     with new as (
         insert into stage.uploads (upload_id) select upload_id from catalog.v_uploads c
@@ -139,9 +142,9 @@ void mark_recording_cleaned_up(db::transaction& tx, const recording_files& files
 
 std::optional<concat_job> claim_concat_job(db::transaction& tx)
 {
-    const auto rows = tx.exec(update_recording_joining);
+    const auto rows = tx.exec(claim_recording_to_join);
     auto job = db::read_first<concat_job>(rows);
-    if (job) { // the stream may be live again
+    if (job) { // if the stream was reopened, its new video belongs to a later job
         job->times = recording_time_spans(tx, job->show_id);
         std::erase_if(job->times,
             [&](const aired_span& t) { return t.begins > db::get<double>(rows[0], "stream_ended_at"); });
@@ -198,7 +201,7 @@ bool notify_recording_ready(db::transaction& tx)
 void expire_recordings(db::transaction& tx, int keep_days)
 {
     for (const auto& row : tx.exec(update_recordings_expiring, keep_days)) {
-        stream unlisted; // the show is not streamed here any more
+        stream unlisted; // stands in for a show that is no longer streamed here
         unlisted.show_id = db::get<base::uuid>(row, "show_id");
         const auto stream = find_stream(tx, unlisted.show_id).value_or(unlisted);
         const auto delete_at = db::get<base::time_point>(row, "delete_at");
@@ -217,7 +220,7 @@ void expire_recordings(db::transaction& tx, int keep_days)
 
 std::optional<upload_job> claim_upload_job(db::transaction& tx)
 {
-    tx.exec(update_uploads_left);
+    tx.exec(end_open_uploads);
     return db::read_first<upload_job>(tx.exec(insert_upload));
 }
 

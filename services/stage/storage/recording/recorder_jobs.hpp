@@ -50,7 +50,7 @@ void mark_recording_ready(db::transaction& tx, const concat_job& job, int second
 void mark_recording_failed(
     db::transaction& tx, const concat_job& job, recording_problem problem, int skipped_segment_count);
 
-// Notifies the next few hundred people that a recording is ready. False: nobody is left to notify.
+// Notifies the next 200 people that a recording is ready. False: nobody is left to notify.
 bool notify_recording_ready(db::transaction& tx);
 
 // Warns the staff a week before a recording is deleted, and deletes it no sooner than a week after the warning.

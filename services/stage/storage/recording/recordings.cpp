@@ -30,7 +30,7 @@ constexpr db::statement select_lesson_options{"stage.select_lesson_options", R"(
     select lesson_id, module_position || '.' || lesson_position || ' ' || lesson_title as title
     from learning.v_structure where course_id = $1 and not is_removed order by module_position, lesson_position)"};
 
-constexpr db::statement update_recording_wanted{"stage.update_recording_wanted", R"(
+constexpr db::statement requeue_failed_recording{"stage.requeue_failed_recording", R"(
     update stage.recordings set state = 'pending', problem = null, retry_at = null where show_id = $1 and state = 'failed')"};
 
 constexpr db::statement update_recording_retention{"stage.update_recording_retention", R"(
@@ -66,7 +66,7 @@ std::vector<lesson_option> list_lesson_options(db::transaction& tx, std::int64_t
 
 void retry_recording_assembly(db::transaction& tx, const site::actor& by, const stream& stream)
 {
-    if (tx.exec(update_recording_wanted, stream.show_id).affected_rows() > 0)
+    if (tx.exec(requeue_failed_recording, stream.show_id).affected_rows() > 0)
         audit_recording(tx, by, stream, "stream.recording_retry");
 }
 

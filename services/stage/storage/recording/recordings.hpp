@@ -86,7 +86,7 @@ BOOST_DESCRIBE_STRUCT(recording, (),
     (state, problem, version, seconds, bytes, skipped_segment_count, reencoded_segment_count, paused_seconds,
         watched_until, delete_at, hours_left, is_paused, upload, lesson_id, boom_media))
 
-// `keep_days` is RECORDING_RETENTION_DAYS.
+// `keep_days` is RECORDING_RETENTION_DAYS, and affects only `delete_at`.
 recording load_recording(db::transaction& tx, const base::uuid& show_id, int keep_days);
 
 // The people, other than staff, whose access to the recording has not expired.
@@ -102,8 +102,7 @@ std::vector<lesson_option> list_lesson_options(db::transaction& tx, std::int64_t
 
 inline constexpr int retention_extension_days = 90;
 
-// Each of these changes nothing where it does not apply, so a form may be sent twice. This one reprocesses a failed
-// recording.
+// Queues a failed recording again. This action and the next two are idempotent.
 void retry_recording_assembly(db::transaction& tx, const site::actor& by, const stream& stream);
 // Keeps the recording until at least retention_extension_days from now.
 void extend_recording_retention(db::transaction& tx, const site::actor& by, const stream& stream);

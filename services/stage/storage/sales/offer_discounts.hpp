@@ -39,8 +39,8 @@ bool may_give_discounts(db::transaction& tx, const site::visitor& viewer, const 
 std::vector<offerable_code> offerable_codes(
     db::transaction& tx, const site::visitor& viewer, const stream& stream);
 
-// Throws `request_error` naming "code_id", "percent" or "minutes" unless `viewer` may offer the product at this discount.
-// A code that `viewer` may not see is refused like an unknown one.
+// Throws `request_error` naming "code_id", "percent" or "minutes" unless `viewer` may offer the product at this
+// discount. A code that `viewer` may not see is refused like an unknown one.
 void authorize_discount(db::transaction& tx, const site::visitor& viewer, const stream& stream,
     const base::uuid& product_id, const offer_discount& discount);
 

@@ -30,7 +30,7 @@ constexpr db::statement select_offerable{"stage.select_offerable", R"(
     full join (select product_id, title from stage.offers where show_id = $1 and hidden_at is null) o using (product_id)
     order by 3 desc, $2 = any (w.courses) desc nulls last, cardinality(w.courses), w.created_at, product_id)"};
 
-// Also bounds the table.
+// Hides the current offer, and deletes the oldest hidden ones, so that a show keeps at most $2 with its next offer.
 constexpr db::statement update_offer_hidden{"stage.update_offer_hidden", R"(
     with dropped as (delete from stage.offers where offer_id in (select offer_id from stage.offers
       where show_id = $1 and hidden_at is not null order by offer_id desc offset $2::int - 2))
@@ -40,12 +40,13 @@ constexpr db::statement select_code_state{"stage.select_code_state", R"(
     select coalesce((select case when stage.is_code_pending(o) then 'pending' else 'set' end from stage.offers o
       where show_id = $1 and hidden_at is null and code_id is not null), 'none') as state)"};
 
-// A form that is sent twice must not make two codes.
+// Returns a row if the shown offer already has this product and discount, so that a resent form creates no second code.
+// $4 is null unless a new code is asked for.
 constexpr db::statement select_same_offer{"stage.select_same_offer", R"(
     select from stage.offers where show_id = $1 and hidden_at is null and product_id = $2 and case when $4::int is null
       then code_id is not distinct from $3::uuid else (percent, minutes) = ($4, $5::int) and until > now() end)"};
 
-// The deadline is a whole minute, as viewers without JavaScript read it.
+// The deadline is rounded up to a whole minute, because the page without JavaScript shows no seconds.
 constexpr db::statement insert_offer{"stage.insert_offer", R"(
     insert into stage.offers (show_id, product_id, title, shown_at, code_id, code, percent, minutes, until, requested_by)
     values ($1, $2, $3, clock_timestamp(), $4, $5, $6, $7::int,
@@ -93,7 +94,7 @@ void show_offer(db::transaction& tx, const site::visitor& viewer, const site::ac
     std::optional<std::string> code, requested_by;
     if (discount.percent) {
         code_id = base::new_uuid();
-        // The random end; billing writes it in capitals.
+        // The last eight digits of the id are random. billing converts them to upper case.
         code = "LIVE-" + base::to_string(*code_id).substr(28);
         requested_by = by.name();
         outbox::add(tx, "stage", events::listings_changed{stream.course_id});

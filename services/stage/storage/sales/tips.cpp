@@ -44,23 +44,24 @@ constexpr db::statement update_tips_enabled{"stage.update_tips_enabled",
 constexpr db::statement select_tip_restrictions{"stage.select_tip_restrictions",
     "select not (stage.chat_rules($1) -> 'is_open')::boolean as is_closed, stage.is_banned($1, $2)"};
 
-// Also bounds the table: a user keeps 20 rows for a show.
+// Also deletes the user's oldest messages for the show, so that at most 20 remain.
 constexpr db::statement insert_tip_message{"stage.insert_tip_message", R"(
     with dropped as (delete from stage.tip_messages where show_id = $1 and user_id = $2 and written_at <= (
       select written_at from stage.tip_messages where show_id = $1 and user_id = $2 order by written_at desc offset 19 limit 1))
     insert into stage.tip_messages (show_id, user_id, comment, is_anonymous) values ($1, $2, $3, $4))"};
 
-// An order without a message bypassed the tip form, so its buyer has not agreed to be named.
+// Claims paid tips that are not in the chat yet, of the buyer $1 or (null) of everybody. An order without a message
+// bypassed the tip form, so it stays anonymous.
 constexpr db::statement claim_unposted_tips{"stage.claim_unposted_tips", R"(
     with due as (select o.order_id, i.show_id, o.user_id, o.currency, o.total, o.created_at, o.paid_at
         from stage.tip_items i join billing.v_goods_sales o using (item_id)
         where o.state = 'paid' and i.sells_until > now() - interval '30 days' and coalesce(o.user_id = $1::uuid, true)
           and not exists (select from stage.announced_tips t where t.order_id = o.order_id)
         order by o.paid_at limit 200),
-      told as (insert into stage.announced_tips select order_id, show_id from due order by order_id
+      claimed as (insert into stage.announced_tips select order_id, show_id from due order by order_id
         on conflict do nothing returning order_id)
     select d.*, coalesce(w.comment, '') as comment, coalesce(w.is_anonymous, true) as is_anonymous
-    from due d join told using (order_id) left join lateral (select comment, is_anonymous from stage.tip_messages
+    from due d join claimed using (order_id) left join lateral (select comment, is_anonymous from stage.tip_messages
       where show_id = d.show_id and user_id = d.user_id and written_at <= d.created_at order by written_at desc limit 1) w on true
     order by d.show_id, d.paid_at)"};
 

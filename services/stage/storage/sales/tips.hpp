@@ -39,7 +39,7 @@ void set_tips_enabled(db::transaction& tx, const site::actor& by, const stream& 
 // Why a user cannot tip now.
 struct tip_restrictions
 {
-    bool is_closed = false; // the chat
+    bool is_closed = false; // the chat is closed
     bool is_banned = false;
 };
 BOOST_DESCRIBE_STRUCT(tip_restrictions, (), (is_closed, is_banned))
@@ -47,7 +47,7 @@ BOOST_DESCRIBE_STRUCT(tip_restrictions, (), (is_closed, is_banned))
 tip_restrictions load_tip_restrictions(
     db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
 
-// Saves the message for the user's next tip orders, and returns the product. Throws `request_error` naming "words" if
+// Saves the message for the user's next tip orders, and returns the product. Throws `request_error` naming "comment" if
 // the message is too long, a restriction applies, or billing does not accept tips.
 tip_product save_tip_message(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id,
     const std::string& text, bool is_anonymous);

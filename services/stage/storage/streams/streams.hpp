@@ -32,7 +32,8 @@ stream lock_stream_for_staff(db::transaction& tx, const site::visitor& viewer, c
 
 // Makes the row of `streams` if it is missing. Other tables refer to that row.
 void ensure_stream_row(db::transaction& tx, const base::uuid& show_id);
-// ensure_stream_row(), and a lock against other changes of the stream. Rows that refer to the stream can still be added.
+// ensure_stream_row(), and a lock against other changes of the stream. Rows that refer to the stream can still be
+// added.
 stream lock_stream(db::transaction& tx, const base::uuid& show_id);
 
 // The people who see the video now, or who wait for it on the page. Staff are not counted.
@@ -40,7 +41,8 @@ int count_viewers(db::transaction& tx, const base::uuid& show_id);
 
 // Whether an encoder may send now: the stream is not over, and a show that never began is less than six hours past.
 bool may_encoder_publish(const stream& stream, base::time_point now);
-// What an encoder adds to RTMP_URL after a slash: "<show_id>?key=<secret>". Makes the row of `streams` if it is missing.
+// What an encoder adds to RTMP_URL after a slash: "<show_id>?key=<secret>". Makes the row of `streams` if it is
+// missing.
 base::secret stream_key(db::transaction& tx, const base::keyring& keys, const base::uuid& show_id);
 
 } // namespace coursegate::stage

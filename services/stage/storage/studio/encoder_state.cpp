@@ -27,20 +27,22 @@ constexpr db::statement delete_encoder_stats{
 constexpr db::statement update_encoder_disconnected{"stage.update_encoder_disconnected", R"(
     update stage.streams set encoder_id = null, state = stage.state_without_encoder(state)
     where show_id = $1 and encoder_id = $2)"};
-constexpr db::statement select_advance{"stage.select_advance", "select stage.advance_stream_states(), now()"};
+constexpr db::statement call_advance_stream_states{
+    "stage.call_advance_stream_states", "select stage.advance_stream_states(), now()"};
 constexpr db::statement select_current_streams{"stage.select_current_streams",
     "select state, count(*) as n from stage.current_streams() group by state"};
 constexpr db::statement select_encoders{"stage.select_encoders", R"(
     select show_id, encoder_connected_at, encoder_id, keyframe_seconds, coalesce(lag_seconds, 0) as lag_seconds,
         is_slow is true as is_slow, coalesce(last_segment_ms, 0) as last_segment_ms
     from stage.streams left join stage.encoder_statistics using (show_id) where encoder_connected_at is not null)"};
+// Claims each interruption once, after two minutes, and returns a row for each staff member to notify.
 constexpr db::statement mark_signal_loss_notified{"stage.mark_signal_loss_notified", R"(
-    with told as (
+    with claimed as (
         update stage.streams set notified_offline_since = state_since
         where state = 'interrupted' and state_since < now() - interval '2 minutes' and notified_offline_since is distinct from state_since
         returning show_id, state_since)
     select show_id, t.state_since, s.title, s.course_id, p.user_id
-    from told t join stage.live_shows() s using (show_id) cross join lateral (
+    from claimed t join stage.live_shows() s using (show_id) cross join lateral (
         select distinct user_id from accounts.v_staff_permissions where course_id = s.course_id and can_edit @> '{sales}') p)"};
 constexpr db::statement call_reconcile_with_origin{
     "stage.call_reconcile_with_origin", "select name, client_id from stage.reconcile_with_origin($1, $2)"};
@@ -52,8 +54,9 @@ constexpr db::statement update_key_accepted{
     "stage.update_key_accepted", "update stage.streams set key_accepted_at = now() where show_id = $1"};
 constexpr db::statement delete_old_crashes{"stage.delete_old_crashes",
     "delete from stage.origin_crashes where noticed_at < now() - interval '1 day'"};
-// Each measurement starts ffmpeg, so only a sound check is measured in every round.
-constexpr db::statement update_sound_claims{"stage.update_sound_claims", R"(
+// Each measurement starts ffmpeg. So the audio is measured every round only in the preview and in an encoder's first
+// minute, and otherwise about every ten seconds.
+constexpr db::statement claim_due_audio_checks{"stage.claim_due_audio_checks", R"(
     update stage.encoder_statistics set audio_measured_at = now() where show_id in (
         select show_id from stage.encoder_statistics a join stage.streams t using (show_id)
         where t.encoder_id is not null and a.audio_codec <> '' and a.keyframe_seconds is not null
@@ -61,7 +64,8 @@ constexpr db::statement update_sound_claims{"stage.update_sound_claims", R"(
                 when t.state = 'rehearsal' or t.encoder_connected_at > now() - interval '1 minute' then 1.5 else 9 end, true)
         order by a.audio_measured_at nulls first limit 4 for update of a skip locked)
     returning show_id)"};
-constexpr db::statement update_sound{"stage.update_sound", R"(
+// A peak below -50 dB counts as silence.
+constexpr db::statement update_audio_level{"stage.update_audio_level", R"(
     update stage.encoder_statistics set peak_db = $2, last_sound_at = case when $2::float8 > -50 then now() else last_sound_at end
     where show_id = $1)"};
 constexpr db::statement delete_old_states{
@@ -106,7 +110,8 @@ bool authorize_encoder(db::transaction& tx, const base::keyring& keys, const bas
     if (!is_stream_key_valid(tx, keys, show_id, secret)) // an unauthorized caller takes no lock
         return false;
     lock_stream(tx, show_id);
-    if (!is_stream_key_valid(tx, keys, show_id, secret)) // the key may have changed before the lock was had
+    if (!is_stream_key_valid(
+            tx, keys, show_id, secret)) // the key may have changed while this waited for the lock
         return false;
     tx.exec(update_encoder_connected, show_id, client_id);
     tx.exec(delete_encoder_stats, show_id);
@@ -121,7 +126,7 @@ void record_encoder_disconnect(db::transaction& tx, const base::uuid& show_id, s
 
 streams_snapshot advance_stream_states(db::transaction& tx)
 {
-    streams_snapshot out{db::get<base::time_point>(tx.exec(select_advance).at(0), "now")};
+    streams_snapshot out{db::get<base::time_point>(tx.exec(call_advance_stream_states).at(0), "now")};
     for (const auto& row : tx.exec(select_current_streams))
         out.counts_by_state[db::get<stream_state>(row, "state")] = db::get<std::int64_t>(row, "n");
     for (const auto& row : tx.exec(select_encoders))
@@ -137,13 +142,13 @@ std::vector<rtmp_publisher> reconcile_with_origin(db::transaction& tx,
     const std::vector<rtmp_publisher>& publishers, std::map<std::string, encoder_timing> timings,
     base::time_point requested_at)
 {
-    auto arrivals = nlohmann::json::array();
+    auto reports = nlohmann::json::array();
     for (const auto& publisher : publishers) {
-        arrivals.push_back(site::json_of(publisher));
-        arrivals.back().update(site::json_of(timings[publisher.name]));
+        reports.push_back(site::json_of(publisher));
+        reports.back().update(site::json_of(timings[publisher.name]));
     }
     std::vector<rtmp_publisher> out;
-    for (const auto& row : tx.exec(call_reconcile_with_origin, arrivals.dump(), requested_at))
+    for (const auto& row : tx.exec(call_reconcile_with_origin, reports.dump(), requested_at))
         out.push_back({db::get<std::string>(row, "name"), db::get<std::int64_t>(row, "client_id")});
     return out;
 }
@@ -166,14 +171,14 @@ void record_key_accepted(db::transaction& tx, const base::uuid& show_id)
 std::vector<std::string> claim_audio_checks(db::transaction& tx)
 {
     std::vector<std::string> out;
-    for (const auto& row : tx.exec(update_sound_claims))
+    for (const auto& row : tx.exec(claim_due_audio_checks))
         out.push_back(db::get<std::string>(row, "show_id"));
     return out;
 }
 
 void save_audio_level(db::transaction& tx, const std::string& name, double peak_db)
 {
-    tx.exec(update_sound, name, peak_db);
+    tx.exec(update_audio_level, name, peak_db);
 }
 
 void purge_stream_states(db::transaction& tx)

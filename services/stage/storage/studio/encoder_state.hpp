@@ -36,7 +36,7 @@ void record_encoder_disconnect(db::transaction& tx, const base::uuid& show_id, s
 
 struct known_encoder
 {
-    base::time_point encoder_connected_at{};  // since when the origin may have one
+    base::time_point encoder_connected_at{};  // the origin may have an encoder since then
     std::optional<std::int64_t> encoder_id{}; // the connection that `timing` describes
     encoder_timing timing{};
 };
@@ -51,8 +51,8 @@ struct streams_snapshot
 // Applies transitions caused by time and by changes to shows, and notifies staff of a long signal loss.
 streams_snapshot advance_stream_states(db::transaction& tx);
 
-// `requested_at` is a time before /stat was asked, and `timings` are by stream name. Returns the connections that may not
-// send.
+// `requested_at` is a time before /stat was asked, and `timings` are by stream name. Returns the connections that may
+// not send.
 std::vector<rtmp_publisher> reconcile_with_origin(db::transaction& tx,
     const std::vector<rtmp_publisher>& publishers, std::map<std::string, encoder_timing> timings,
     base::time_point requested_at);

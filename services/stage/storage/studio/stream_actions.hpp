@@ -20,8 +20,8 @@ bool may_end_stream(const stream& stream, base::time_point now);
 // It is over, not cancelled, and within stream::grace_period.
 bool may_reopen_stream(const stream& stream, base::time_point now);
 
-// The actions. `stream` is locked (lock_stream_for_staff). Each writes an audit row, and throws `request_error` (conflict,
-// "stream_state") if the state does not allow the action. An action whose result holds already does nothing.
+// The actions. `stream` is locked (lock_stream_for_staff). Each writes an audit row, and throws `request_error`
+// (conflict, "stream_state") if the state does not allow the action. An action whose result holds already does nothing.
 using stream_action = void(db::transaction& tx, const site::actor& by, const stream& stream);
 stream_action start_stream;     // the private preview becomes live
 stream_action end_stream;       // the key ends, and the encoder is dropped

@@ -16,7 +16,8 @@ constexpr db::statement upsert_key_reader{"stage.upsert_key_reader", R"(
     select show_id, $2, key_salt from stage.streams where show_id = $1
     on conflict (show_id, user_id) do update set key_salt = excluded.key_salt where r.key_salt <> excluded.key_salt)"};
 
-// No notification for a past show that was never streamed.
+// Forgets the readers of replaced keys and those who have lost their permission, and replaces each current key that
+// such a reader has seen. Returns the staff to notify, except for a past show that was never streamed.
 constexpr db::statement update_keys_of_former_staff{"stage.update_keys_of_former_staff", R"(
     with gone as (
         delete from stage.stream_key_viewers r using stage.streams t, tickets.v_shows s

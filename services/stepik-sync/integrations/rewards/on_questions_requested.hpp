@@ -1,9 +1,10 @@
 // questions_requested: read the steps of a course that can become exam questions, with their right answers.
 //
 // Reads the steps (one call for each hundred), and saves them in one transaction with the outcome. After a crash
-// in between, the message is redelivered and the steps are read again. A request that was answered, or that a later
-// one has overtaken, calls nothing. A failure is an outcome like any other: the author sees it and may ask again.
-// It says nothing about the course's health, because keys that read grades need not have the right to edit.
+// in between, the message is redelivered and the steps are read again. Stepik is not called for a request that was
+// already answered, or superseded by a later one. A failure is an outcome like any other: the author sees it and may
+// ask again. It says nothing about the course's health, because reading the answers needs the right to edit the course,
+// and reading grades does not.
 #pragma once
 
 #include "clients/stepik_client.hpp"

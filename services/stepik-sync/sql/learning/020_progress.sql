@@ -14,7 +14,8 @@ create or replace view v_enrollments as
       last_viewed, last_read_at, first_seen_at, in_first_sweep, left_at, is_teacher
     from enrollments;
 
--- A lesson whose decision waits for one more sweep has its timestamps already; they are shown with the pass.
+-- A lesson whose pass is delayed by one more sweep already has its timestamps, but the view shows them only once it
+-- is passed.
 create or replace view v_lesson_state as
     select course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps,
       case when passed then earliest_passed_at end as earliest_passed_at,

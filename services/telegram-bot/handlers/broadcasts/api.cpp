@@ -30,7 +30,7 @@ nlohmann::json broadcast_json(const broadcast& broadcast)
         {"created_at", base::to_iso8601(broadcast.created_at)}};
 }
 
-// A text that is left out is the default, and so is the subject that is left out with it.
+// Without `text` the audience's default text is used, and then also its default subject, unless one is given.
 message_content parse_content(site::body_reader& body, const site_context& ctx, audience::kind audience_kind,
     const site::visitor& viewer)
 {
@@ -39,21 +39,21 @@ message_content parse_content(site::body_reader& body, const site_context& ctx, 
     if (!text && !is_automation_trigger(audience_kind))
         throw site::request_error(site::error_kind::invalid, site::slug::missing_field,
             "This audience has no message template.", "text");
-    const auto ready =
+    const auto defaults =
         default_message(ctx.bot_ctx.texts, audience_kind, viewer.language.empty() ? "en" : viewer.language);
-    return validate_content({subject.value_or(text ? "" : ready.subject), text.value_or(ready.text)});
+    return validate_content({subject.value_or(text ? "" : defaults.subject), text.value_or(defaults.text)});
 }
 
 struct broadcast_input
 {
-    broadcast_target to;
+    broadcast_target target;
     message_content content;
     bool is_offer = false;
     std::optional<base::time_point> send_at{};
 
     broadcast to_broadcast(db::transaction& tx, const site::visitor& viewer) const
     {
-        auto out = resolve_broadcast_target(tx, viewer, to).draft;
+        auto out = resolve_broadcast_target(tx, viewer, target).draft;
         if (out.courses.empty())
             throw site::not_found("Course not found.", "course_id");
         if (send_at)
@@ -71,13 +71,13 @@ broadcast_input parse_broadcast_input(
     site::body_reader body(request);
     broadcast_input out;
     if (const auto course_id = body.optional_integer("course_id"))
-        out.to.course_id = site::validate_id(*course_id, "course_id");
-    out.to.student = body.optional_text("user_id", site::validate_uuid);
+        out.target.course_id = site::validate_id(*course_id, "course_id");
+    out.target.student = body.optional_text("user_id", site::validate_uuid);
     const auto requested_audience = body.optional_text("audience", validate_audience);
-    if (requested_audience.has_value() == out.to.student.has_value())
+    if (requested_audience.has_value() == out.target.student.has_value())
         throw site::invalid("audience", "Specify either audience or user_id.");
-    out.to.to = requested_audience.value_or(audience{});
-    out.content = parse_content(body, ctx, out.to.to.segment, viewer);
+    out.target.target_audience = requested_audience.value_or(audience{});
+    out.content = parse_content(body, ctx, out.target.target_audience.segment, viewer);
     out.is_offer = body.optional_flag("is_offer").value_or(false);
     out.send_at = body.optional_text("send_at", site::validate_time);
     body.reject_unread_fields();
@@ -87,9 +87,9 @@ broadcast_input parse_broadcast_input(
 async::task<http::response> preview_broadcast_route(
     const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
-    const auto params = parse_broadcast_input(ctx, request, viewer);
+    const auto submitted = parse_broadcast_input(ctx, request, viewer);
     const auto result = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
-        const auto broadcast = params.to_broadcast(tx, viewer);
+        const auto broadcast = submitted.to_broadcast(tx, viewer);
         auto stored = preview_broadcast(tx, broadcast, available_transports(ctx.bot_ctx));
         stored.example.locale = viewer.language.empty() ? "en" : viewer.language;
         const auto personalized = personalize_broadcast(ctx.bot_ctx, broadcast, stored.example);
@@ -103,11 +103,11 @@ async::task<http::response> preview_broadcast_route(
 async::task<http::response> send_broadcast_route(
     const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
-    const auto params = parse_broadcast_input(ctx, request, viewer);
+    const auto submitted = parse_broadcast_input(ctx, request, viewer);
     const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(
         ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, [&](db::transaction& tx) {
-            auto broadcast = params.to_broadcast(tx, viewer);
+            auto broadcast = submitted.to_broadcast(tx, viewer);
             broadcast.id = base::new_uuid();
             send_broadcast(tx, ctx.bot_ctx, by, broadcast);
             return site::json_response(202, broadcast_json(find_broadcast(tx, broadcast.id).value()));
@@ -140,13 +140,13 @@ async::task<http::response> get_broadcast_route(
     query.reject_unread_fields();
     const auto result = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
         auto out = broadcast_json(load_visible_broadcast(tx, viewer, id));
-        const auto shape = [](const recipient_outcome& recipient) {
+        const auto recipient_json = [](const recipient_outcome& recipient) {
             return nlohmann::json{{"user_id", site::json_or_null(recipient.user_id)},
                 {"outcome", site::json_of(recipient.outcome)}};
         };
         const auto next = [&](const recipient_outcome&) { return std::to_string(skipped + limit); };
         out.update(site::list_response(
-            "recipients", list_recipient_outcomes(tx, id, skipped, limit + 1), limit, shape, next));
+            "recipients", list_recipient_outcomes(tx, id, skipped, limit + 1), limit, recipient_json, next));
         return out;
     });
     co_return http::response::json(200, result);
@@ -181,7 +181,8 @@ async::task<http::response> automated_messages_route(
     const auto course_id = site::path_id(request, "course_id");
     site::query_reader(request).reject_unread_fields();
     const auto result = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
-        resolve_broadcast_target(tx, viewer, {{}, course_id}); // checks the permission and the course
+        resolve_broadcast_target(
+            tx, viewer, {.course_id = course_id}); // checks the permission and the course
         nlohmann::json out;
         for (const auto trigger : automation_triggers)
             out["messages"].push_back(
@@ -207,7 +208,7 @@ async::task<http::response> put_automated_message_route(
     co_return co_await site::idempotent_write(
         ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, [&](db::transaction& tx) {
             // Checks the permission and the course.
-            resolve_broadcast_target(tx, viewer, {{}, automated.course_id});
+            resolve_broadcast_target(tx, viewer, {.course_id = automated.course_id});
             set_automated_message(tx, ctx.bot_ctx, by, automated, content);
             return site::json_response(
                 200, automated_message_json(

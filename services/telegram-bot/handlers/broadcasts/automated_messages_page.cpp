@@ -20,40 +20,41 @@ BOOST_DESCRIBE_STRUCT(automated_message_input, (), (occasion, subject, text, is_
 
 namespace {
 
-struct rejected_form
+struct form_submission
 {
     automated_message_input values;
     site::form_error error;
 };
 
 nlohmann::json automated_message_section(db::transaction& tx, const bot_context& ctx,
-    const texts::localizer& localizer, automated_message automated, const rejected_form& sent)
+    const texts::localizer& localizer, automated_message automated, const form_submission& submission)
 {
     const auto broadcast = as_broadcast(ctx, automated, localizer.language());
-    const bool was_sent = sent.values.occasion == base::name_of(automated.trigger);
+    const bool is_submitted = submission.values.occasion == base::name_of(automated.trigger);
     auto out =
-        site::json_of(was_sent ? sent.values
-                               : automated_message_input{std::string(base::name_of(automated.trigger)),
-                                     broadcast.subject, broadcast.text, broadcast.is_offer ? "on" : ""});
-    if (was_sent)
-        out["wrong"][sent.error.field] = sent.error.sentence;
+        site::json_of(is_submitted ? submission.values
+                                   : automated_message_input{std::string(base::name_of(automated.trigger)),
+                                         broadcast.subject, broadcast.text, broadcast.is_offer ? "on" : ""});
+    if (is_submitted)
+        out["wrong"][submission.error.field] = submission.error.sentence;
     const auto preview = preview_broadcast(tx, broadcast, available_transports(ctx));
     out["audience"] = audience_title(localizer, broadcast.target_audience);
     out["is_enabled"] = automated.is_enabled;
     out["reach"] = preview.reach.reachable() + preview.reach.limited > 0
                        ? format_recipient_counts(localizer, broadcast.target_audience, preview.reach)
                        : "";
-    out["would_go"] = localizer.plural(texts::msg("If enabled, this would be sent to {n} student now."),
-        texts::msg("If enabled, this would be sent to {n} students now."), preview.reach.reachable());
+    out["reach_if_enabled"] =
+        localizer.plural(texts::msg("If enabled, this would be sent to {n} student now."),
+            texts::msg("If enabled, this would be sent to {n} students now."), preview.reach.reachable());
     out["reply_to"] = preview.example.reply_to;
     return out;
 }
 
 async::task<http::response> show_automated_messages(const site_context& ctx, const site::visitor& viewer,
-    std::optional<std::int64_t> course_id, const rejected_form& sent)
+    std::optional<std::int64_t> course_id, const form_submission& submission)
 {
     const auto data = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) -> nlohmann::json {
-        const broadcast_target target{{}, course_id};
+        const broadcast_target target{.course_id = course_id};
         const auto courses = resolve_broadcast_target(tx, viewer, target).draft.courses;
         if (courses.empty())
             return {{"no_course", true}};
@@ -71,11 +72,11 @@ async::task<http::response> show_automated_messages(const site_context& ctx, con
             if (!automated.is_enabled)
                 automated.changed_by = viewer.user_id;
             out["messages"].push_back(automated_message_section(
-                tx, ctx.bot_ctx, site::page_translator(ctx.pages, viewer), automated, sent));
+                tx, ctx.bot_ctx, site::page_translator(ctx.pages, viewer), automated, submission));
         }
         return out;
     });
-    co_return ctx.render("automated_messages", data, viewer, sent.error.empty() ? 200 : 422);
+    co_return ctx.render("automated_messages", data, viewer, submission.error.empty() ? 200 : 422);
 }
 
 async::task<http::response> automated_messages_page(
@@ -84,35 +85,36 @@ async::task<http::response> automated_messages_page(
     site::query_reader query(request);
     const auto course_id = query.id("course");
     query.reject_unread_fields();
-    const rejected_form no_rejection;
-    co_return co_await show_automated_messages(ctx, viewer, course_id, no_rejection);
+    const form_submission no_submission;
+    co_return co_await show_automated_messages(ctx, viewer, course_id, no_submission);
 }
 
-// One transaction. A resent form stores the same again, and finds nobody who is still to be notified.
+// Idempotent: a resent form stores the same values, and its recipients have already been notified.
 async::task<http::response> handle_automation_form(
     const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
     auto form = site::submitted_form(request, site::form::signed_in_limits);
-    rejected_form sent{site::read_fields<automated_message_input>(form, {"is_offer"}), {}};
+    form_submission submission{site::read_fields<automated_message_input>(form, {"is_offer"}), {}};
     automated_message automated;
     automated.course_id = form.id("course");
-    automated.trigger = validate_trigger(sent.values.occasion, "occasion");
+    automated.trigger = validate_trigger(submission.values.occasion, "occasion");
     automated.is_enabled = form.text("switch") == "on";
-    automated.is_offer = sent.values.is_offer == "on";
+    automated.is_offer = submission.values.is_offer == "on";
     automated.changed_by = viewer.user_id;
     form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
-    sent.error =
+    submission.error =
         co_await site::catch_form_error(ctx.pages, viewer, ctx.bot_ctx.db.transact([&](db::transaction& tx) {
             // Checks the permission and the course.
-            resolve_broadcast_target(tx, viewer, {{}, automated.course_id});
-            set_automated_message(
-                tx, ctx.bot_ctx, by, automated, validate_content({sent.values.subject, sent.values.text}));
+            resolve_broadcast_target(tx, viewer, {.course_id = automated.course_id});
+            set_automated_message(tx, ctx.bot_ctx, by, automated,
+                validate_content({submission.values.subject, submission.values.text}));
         }));
-    if (!sent.error.empty())
-        co_return co_await show_automated_messages(ctx, viewer, automated.course_id, sent);
-    co_return http::response::redirect("/admin/automated-messages?course=" +
-                                       std::to_string(automated.course_id) + "#" + sent.values.occasion);
+    if (!submission.error.empty())
+        co_return co_await show_automated_messages(ctx, viewer, automated.course_id, submission);
+    co_return http::response::redirect(
+        "/admin/automated-messages?course=" + std::to_string(automated.course_id) + "#" +
+        submission.values.occasion);
 }
 
 } // namespace

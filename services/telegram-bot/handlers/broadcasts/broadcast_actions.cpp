@@ -36,9 +36,9 @@ audience validate_audience(std::string_view name, const std::string& field)
     const auto terms = site::to_string(site::parse_audience_terms(name, field));
     if (terms.empty() || terms == "students")
         return {};
-    auto older_name = terms;
-    std::ranges::replace(older_name, ':', '_');
-    return parse_audience(older_name).value_or(audience{audience::kind::filtered, 0, terms});
+    auto name_with_underscore = terms;
+    std::ranges::replace(name_with_underscore, ':', '_');
+    return parse_audience(name_with_underscore).value_or(audience{audience::kind::filtered, 0, terms});
 }
 
 base::time_point validate_send_time(base::time_point time, const std::string& field)
@@ -65,7 +65,7 @@ targeted_draft resolve_broadcast_target(
     }
     targeted_draft out;
     auto& broadcast = out.draft;
-    broadcast.target_audience = target.to;
+    broadcast.target_audience = target.target_audience;
     broadcast.written_by = viewer.user_id;
     const auto titles = site::course_titles(tx, course_ids);
     for (const auto& c : titles)
@@ -129,12 +129,12 @@ void authorize_and_stop(
 
 broadcast as_broadcast(const bot_context& ctx, const automated_message& automated, std::string_view language)
 {
-    const auto ready = default_message(ctx.texts, automated.trigger, language);
+    const auto defaults = default_message(ctx.texts, automated.trigger, language);
     broadcast out;
     out.courses = {automated.course_id};
     out.target_audience = {automated.trigger, 0};
-    out.subject = automated.subject.value_or(ready.subject);
-    out.text = automated.text.value_or(ready.text);
+    out.subject = automated.subject.value_or(defaults.subject);
+    out.text = automated.text.value_or(defaults.text);
     out.is_offer = automated.is_offer;
     out.is_automatic = true;
     out.written_by = automated.changed_by;
@@ -144,10 +144,11 @@ broadcast as_broadcast(const bot_context& ctx, const automated_message& automate
 void set_automated_message(db::transaction& tx, const bot_context& ctx, const site::actor& by,
     automated_message automated, const message_content& content)
 {
-    const auto ready = default_message(ctx.texts, automated.trigger, "en");
+    const auto defaults = default_message(ctx.texts, automated.trigger, "en");
     const auto in_english = translate_default_text(ctx.texts, content, "en");
-    automated.subject = in_english.subject == ready.subject ? std::nullopt : std::optional(content.subject);
-    automated.text = in_english.text == ready.text ? std::nullopt : std::optional(content.text);
+    automated.subject =
+        in_english.subject == defaults.subject ? std::nullopt : std::optional(content.subject);
+    automated.text = in_english.text == defaults.text ? std::nullopt : std::optional(content.text);
     save_automated_message(tx, by, automated);
     if (automated.is_enabled)
         send_to_due_recipients(tx, ctx, automated);
@@ -156,7 +157,7 @@ void set_automated_message(db::transaction& tx, const bot_context& ctx, const si
 async::task<void> send_automated_messages(bot_context& ctx)
 {
     while (true) {
-        // Taken in a transaction of its own, so that a message that fails does not stay first in line.
+        // The claim has its own transaction, so that a message that fails does not block the others.
         const auto due = co_await ctx.db.transact(claim_due_automated_message);
         if (!due)
             co_return;

@@ -87,17 +87,17 @@ struct broadcaster::impl
         bool is_leader = true;
         bool is_finished = false;
         int settled = 0;
-        int ready = 0;       // can go out now, including those just added
-        bool sleeps = false; // all remaining messages wait for quiet hours to end
+        int ready = 0;                      // can go out now, including those just added
+        bool waits_for_quiet_hours = false; // all remaining messages wait for quiet hours to end
         // The state and the settled count that were reported to the author.
         std::optional<std::pair<broadcast_state, int>> reported{};
     };
 
-    step process_batch(
-        db::transaction& tx, const db::lease& as, const base::uuid& id, const batch_sizer& pace) const
+    step process_batch(db::transaction& tx, const db::lease& held_lease, const base::uuid& id,
+        const batch_sizer& sizer) const
     {
         step out;
-        out.is_leader = db::is_still_leader(tx, as);
+        out.is_leader = db::is_still_leader(tx, held_lease);
         if (!out.is_leader)
             return out;
         if (stop_if_rights_are_lost(tx, id))
@@ -123,7 +123,7 @@ struct broadcaster::impl
         out.settled = broadcast->sent_count + broadcast->bot_blocked_count + broadcast->failed_count;
         std::vector<std::int64_t> next;
         if (broadcast->state == broadcast_state::sending)
-            for (auto capacity = pace.next_batch_size(steady::now(), out.settled, out.ready);
+            for (auto capacity = sizer.next_batch_size(steady::now(), out.settled, out.ready);
                 capacity > 0 && broadcast->queued_count < broadcast->recipient_count; --capacity)
                 next.push_back(++broadcast->queued_count);
         out.ready += enqueue_batch(
@@ -137,12 +137,13 @@ struct broadcaster::impl
             broadcast->state = broadcast_state::done;
         out.is_finished = !broadcast->is_in_progress();
         save_broadcast(tx, *broadcast);
-        const auto now = std::pair(broadcast->state, broadcast->processed_count());
+        const auto progress = std::pair(broadcast->state, broadcast->processed_count());
         const auto last_report = reported.find(id);
-        if ((last_report == reported.end() || last_report->second != now) && report_progress(tx, *broadcast))
-            out.reported = now;
-        out.sleeps = before == now && !out.is_finished && out.ready == 0 &&
-                     broadcast->queued_count >= broadcast->recipient_count;
+        if ((last_report == reported.end() || last_report->second != progress) &&
+            report_progress(tx, *broadcast))
+            out.reported = progress;
+        out.waits_for_quiet_hours = before == progress && !out.is_finished && out.ready == 0 &&
+                                    broadcast->queued_count >= broadcast->recipient_count;
         return out;
     }
 
@@ -164,7 +165,7 @@ struct broadcaster::impl
         outgoing.key = progress + std::to_string(*ordinal);
         outgoing.content = progress_message(tr, broadcast);
         if (*ordinal == 1)
-            outgoing.edits = broadcast.message_id;
+            outgoing.edited_message_id = broadcast.message_id;
         else // by key: if the original message was deleted, the first report became a new message
             outgoing.edited_message_key = progress + "1";
         enqueue_messages(tx, {outgoing});
@@ -178,7 +179,8 @@ struct broadcaster::impl
             co_await ctx.db.transact([this](db::transaction& tx) { record_mail_setup(tx, ctx.has_mail); });
             has_recorded_mail_setup = true;
         }
-        // A scheduled broadcast is accepted once. After a crash the next leader finds it so, and chooses its recipients.
+        // This also accepts the scheduled broadcasts that are due. If we crash now, the next leader finds them accepted
+        // and chooses their recipients.
         const auto ids =
             co_await ctx.db.autocommit([](db::transaction& tx) { return list_active_broadcasts(tx); });
         if (ids.empty()) {
@@ -186,10 +188,10 @@ struct broadcaster::impl
             co_await clean_up();
             co_return poll_interval;
         }
-        is_leader = co_await ctx.db.autocommit([this](db::transaction& tx) {
+        lease = co_await ctx.db.autocommit([this](db::transaction& tx) {
             return db::acquire_lease(tx, "broadcasts", holder, broadcast_lease);
         });
-        if (!is_leader)
+        if (!lease)
             co_return idle_interval;
         std::chrono::milliseconds next = idle_interval;
         std::erase_if(sleeping_until, [](const auto& entry) { return entry.second <= steady::now(); });
@@ -199,18 +201,18 @@ struct broadcaster::impl
             const auto result = co_await advance_broadcast(id);
             if (!result.is_leader)
                 co_return idle_interval;
-            auto& pace = batch_sizers[id];
-            pace.record_progress(steady::now(), result.settled);
+            auto& sizer = batch_sizers[id];
+            sizer.record_progress(steady::now(), result.settled);
             if (result.reported)
                 reported[id] = *result.reported;
-            if (result.sleeps)
+            if (result.waits_for_quiet_hours)
                 sleeping_until[id] = steady::now() + sleep_interval;
             else if (result.is_finished) {
                 batch_sizers.erase(id);
                 reported.erase(id);
             }
             else
-                next = std::min(next, pace.next_poll_delay(steady::now(), result.ready));
+                next = std::min(next, sizer.next_poll_delay(steady::now(), result.ready));
         }
         co_return next;
     }
@@ -218,8 +220,8 @@ struct broadcaster::impl
     // A broadcast that fails must not hold up the others.
     async::task<step> advance_broadcast(const base::uuid& id)
     {
-        const auto& pace = batch_sizers[id];
-        auto work = [&](db::transaction& tx) { return process_batch(tx, *is_leader, id, pace); };
+        const auto& sizer = batch_sizers[id];
+        auto work = [&](db::transaction& tx) { return process_batch(tx, *lease, id, sizer); };
         try {
             co_return co_await ctx.db.transact(work);
         }
@@ -245,7 +247,7 @@ struct broadcaster::impl
     bot_context& ctx;
     async::loop loop;
     const std::string holder = base::to_string(base::new_uuid());
-    std::optional<db::lease> is_leader{};
+    std::optional<db::lease> lease{};
     std::map<base::uuid, batch_sizer> batch_sizers;
     std::map<base::uuid, steady::time_point> sleeping_until; // skipped until then
     // The state and the settled count last reported to each author.
@@ -267,7 +269,7 @@ async::task<void> broadcaster::start()
 async::task<void> broadcaster::stop()
 {
     co_await impl_->loop.stop();
-    if (const auto l = std::exchange(impl_->is_leader, std::nullopt)) {
+    if (const auto l = std::exchange(impl_->lease, std::nullopt)) {
         auto release = [&l](db::transaction& tx) { db::release_lease(tx, *l); };
         try {
             co_await impl_->ctx.db.transact(release);

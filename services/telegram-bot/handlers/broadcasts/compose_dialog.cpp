@@ -120,31 +120,31 @@ async::task<response> save_and_preview_draft(
     });
     const auto& tr = update.tr;
     found.example.locale = tr.language();
-    message ask;
-    ask.html = tr.text(msg("This is a preview of your message.")) + "\n" +
-               escape_truncated(found.example.course_title, 120) + ". " +
-               escape_html(audience_title(tr, broadcast.target_audience, lesson)) + ".\n" +
-               format_recipient_counts(tr, broadcast.target_audience, found.reach);
+    message confirmation;
+    confirmation.html = tr.text(msg("This is a preview of your message.")) + "\n" +
+                        escape_truncated(found.example.course_title, 120) + ". " +
+                        escape_html(audience_title(tr, broadcast.target_audience, lesson)) + ".\n" +
+                        format_recipient_counts(tr, broadcast.target_audience, found.reach);
     if (!ctx.has_mail && found.reach.unreachable > 0)
-        ask.html +=
+        confirmation.html +=
             "\n" +
             tr.text(msg(
                 "No mail server is set up, so only people who use the Telegram bot get messages. Ask your site operator to set one up."));
     if (found.reach.by_email > 0 && !found.example.reply_to.empty())
-        ask.html += "\n" + tr.text(msg("Email replies go to {reply_to}."),
-                               {{"reply_to", escape_html(found.example.reply_to)}});
+        confirmation.html += "\n" + tr.text(msg("Email replies go to {reply_to}."),
+                                        {{"reply_to", escape_html(found.example.reply_to)}});
     if (found.reach.reachable() > 0)
-        ask.rows.push_back(
+        confirmation.rows.push_back(
             {callback_button("📣 " + tr.text(msg("Send")), "cast_send_" + encode_short_uuid(broadcast.id))});
-    ask.rows.push_back(
+    confirmation.rows.push_back(
         {callback_button((broadcast.is_offer ? "☑️ " : "⬜ ") + tr.text(msg("This is a marketing message")),
             "cast_offer_" + encode_short_uuid(broadcast.id))});
-    append_without_account(ask, ctx, tr, found.without_account, broadcast.courses);
-    ask.rows.push_back({callback_button("✏️ " + tr.text(msg("Rewrite message")),
-                            "cast_edit_" + encode_short_uuid(broadcast.id)),
+    append_without_account(confirmation, ctx, tr, found.without_account, broadcast.courses);
+    confirmation.rows.push_back({callback_button("✏️ " + tr.text(msg("Rewrite message")),
+                                     "cast_edit_" + encode_short_uuid(broadcast.id)),
         callback_button(tr.text(msg("Cancel")), "staff_never")});
     response out(to_telegram_message(ctx, broadcast, found.example));
-    out.replies.push_back({std::move(ask)});
+    out.replies.push_back({std::move(confirmation)});
     out.writes.push_back([broadcast](db::transaction& tx) { save_broadcast_draft(tx, broadcast); });
     clear_prompt(out, update);
     co_return out;
@@ -175,7 +175,7 @@ async::task<response> toggle_marketing_flag(
     broadcast->is_offer = !broadcast->is_offer;
     auto out = co_await save_and_preview_draft(ctx, update, *broadcast);
     out.replies.erase(out.replies.begin());
-    out.replies.front().edits = update.update.message_id;
+    out.replies.front().edited_message_id = update.update.message_id;
     co_return out;
 }
 
@@ -317,7 +317,8 @@ async::task<response> handle_broadcast_text(bot_context& ctx, const update_conte
         co_return co_await save_and_preview_draft(
             ctx, update, new_draft(update, course_id, target_audience, *content));
     response out(std::move(rejection));
-    clear_prompt(out, update); // or the rest of a split text would be taken for the message
+    // Telegram splits a long text into several messages, and the next part must not be taken for the broadcast.
+    clear_prompt(out, update);
     co_return out;
 }
 

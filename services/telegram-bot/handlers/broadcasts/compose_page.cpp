@@ -1,4 +1,4 @@
-// The form for a message to one person or an audience. "Send" and "Schedule" take only what the page has shown as its preview.
+// The form for a message to one person or an audience. "Send" and "Schedule" accept only the previewed content.
 #include "handlers/broadcasts/audience_picker.hpp"
 #include "handlers/broadcasts/broadcast_actions.hpp"
 #include "handlers/broadcasts/message_formatting.hpp"
@@ -66,7 +66,7 @@ nlohmann::json audience_chips(
         audiences.push_back({trigger, 0});
     auto out = nlohmann::json::array();
     if (std::ranges::find(audiences, selected) == audiences.end())
-        return out; // the author comes from a list, which has chosen
+        return out; // the audience was chosen in the list of contacts
     for (const auto& a : audiences)
         out.push_back({{"chip", audience_title(localizer, a)}, {"chosen", a == selected},
             {"path", "/admin/new-message?audience=" + to_string(a) +
@@ -80,10 +80,10 @@ nlohmann::json preview_json(
     example.locale = localizer.language();
     const auto personalized = personalize_broadcast(ctx, broadcast, example);
     return {{"heading", personalized.heading}, {"body", personalized.body.html},
-        {"button", personalized.button}, {"answer", personalized.reply_hint},
+        {"button", personalized.button}, {"reply_hint", personalized.reply_hint},
         {"digest", content_digest(broadcast)},
-        {"is_ready", translate_default_text(ctx.texts, {"", broadcast.text}, "en") !=
-                         translate_default_text(ctx.texts, {"", broadcast.text}, "ru")}};
+        {"is_default_text", translate_default_text(ctx.texts, {"", broadcast.text}, "en") !=
+                                translate_default_text(ctx.texts, {"", broadcast.text}, "ru")}};
 }
 
 // What the form's page shows beside the typed values.
@@ -104,9 +104,9 @@ nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, c
     const auto trigger =
         profile ? profile->need.value_or(audience::kind::everybody) : broadcast.target_audience.segment;
     if (state.is_new) {
-        auto ready = default_message(ctx.bot_ctx.texts, trigger, tr.language());
-        submitted.subject = std::move(ready.subject);
-        submitted.text = std::move(ready.text);
+        auto defaults = default_message(ctx.bot_ctx.texts, trigger, tr.language());
+        submitted.subject = std::move(defaults.subject);
+        submitted.text = std::move(defaults.text);
     }
     auto data = site::json_of(submitted);
     try {
@@ -151,7 +151,7 @@ nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, c
     data["course_title"] = broadcast.course_title;
     data["once"] = base::to_string(base::new_uuid());
     if (profile) {
-        data["reader"] = {
+        data["recipient"] = {
             {"path", "/admin/students/" + base::to_string(*broadcast.student)}, {"person", profile->name}};
         return data;
     }
@@ -186,11 +186,12 @@ async::task<http::response> compose_page(
     submitted.course = query.text("course").value_or("");
     submitted.student = query.text("student").value_or("");
     query.reject_unread_fields();
-    const form_state state{true, false};
+    const form_state state{.is_new = true};
     co_return co_await render_compose_form(ctx, viewer, submitted, state);
 }
 
-// The field "once" is the broadcast's id, so a form that is sent twice, also after a crash, leads to the same broadcast.
+// The field "once" is the broadcast's id, so a form that is sent twice, also after a crash, leads to the same
+// broadcast.
 async::task<http::response> handle_compose_form(
     const site_context& ctx, http::request& request, const site::visitor& viewer)
 {

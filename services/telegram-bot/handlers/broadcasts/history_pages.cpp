@@ -77,9 +77,9 @@ async::task<http::response> broadcast_details_page(
         data["next"] = std::to_string(skipped + history_rows);
     for (const auto& recipient : recipients) {
         nlohmann::json row{{base::api_name_of(recipient.outcome), true}};
-        // Of somebody who is no contact, staff know only the address that they typed.
+        // If the recipient is not a contact, staff see only the address that they typed.
         links->add_to(row, recipient.user_id, links->path(recipient.user_id).empty() ? recipient.email : "");
-        data["readers"].push_back(std::move(row));
+        data["recipients"].push_back(std::move(row));
     }
     co_return ctx.render("broadcast", data, viewer);
 }

@@ -152,8 +152,10 @@ void append_without_account(message& out, const bot_context& ctx, const texts::l
 
 recipient_counts delivery_counts(const broadcast& broadcast)
 {
-    return {broadcast.sent_count - broadcast.sent_by_email_count, broadcast.sent_by_email_count,
-        broadcast.bot_blocked_count + broadcast.opted_out_count, broadcast.over_daily_limit_count};
+    return {.by_telegram = broadcast.sent_count - broadcast.sent_by_email_count,
+        .by_email = broadcast.sent_by_email_count,
+        .unreachable = broadcast.bot_blocked_count + broadcast.opted_out_count,
+        .limited = broadcast.over_daily_limit_count};
 }
 
 std::string format_delivery_summary(const texts::localizer& localizer, const broadcast& broadcast)

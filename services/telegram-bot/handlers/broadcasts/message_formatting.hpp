@@ -30,8 +30,8 @@ message_content to_email(const bot_context& ctx, const broadcast& broadcast, con
 // "22 students: 9 via Telegram, 12 by email, 1 unreachable"
 std::string format_recipient_counts(
     const texts::localizer& localizer, const audience& target_audience, const recipient_counts& counts);
-// Say that `people` students of these courses have no account, and lead to the invitation in Contacts. The JSON is the data
-// of the partial `without_account`, and is null for nobody.
+// These two tell the author that `people` students of these courses have no account, with a link to invite them. The
+// JSON is the data of the partial `without_account`, and is null if `people` is 0.
 nlohmann::json without_account_json(
     const texts::localizer& tr, int people, const std::vector<std::int64_t>& courses);
 void append_without_account(message& out, const bot_context& ctx, const texts::localizer& tr, int people,

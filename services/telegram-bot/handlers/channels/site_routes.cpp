@@ -156,7 +156,8 @@ async::task<http::response> channel_details_page(
     co_return co_await render_channel_details(ctx, viewer, site::path_uuid(request, "id"), std::string());
 }
 
-// One transaction; `action` names the form. A resent form stores the same again, or finds the channel gone.
+// One transaction; the field `intent` says which form was sent. A resent form stores the same again, or finds the
+// channel gone.
 async::task<http::response> handle_channel_form(
     const channel_context& ctx, http::request& request, const site::visitor& viewer)
 {
@@ -187,7 +188,7 @@ async::task<http::response> handle_channel_form(
     co_return http::response::redirect(next);
 }
 
-// Changes only what Telegram says, so a crash or a second press does no harm.
+// Idempotent: it only stores what Telegram reports.
 async::task<http::response> handle_recheck_form(
     const channel_context& ctx, http::request& request, const site::visitor& viewer)
 {

@@ -27,7 +27,8 @@ inline button site_page_button(
     const bot_context& ctx, const std::string& path, std::string text, bool is_group = false)
 {
     const auto page = path.substr(0, path.find('?'));
-    if (page == courses::connect_stepik_path) // the browser is signed out, and would create a second account
+    // Telegram's browser is not signed in, so opening this page there would create a second account.
+    if (page == courses::connect_stepik_path)
         return {std::move(text), button::kind::callback, "link_stepik"};
     const bool is_in_app = ctx.has_mini_app && !is_group &&
                            std::ranges::any_of(ctx.app_pages,

@@ -9,7 +9,7 @@
 
 namespace coursegate::telegram_bot {
 
-// "Contact support", about this course; 0: the bot finds the course out.
+// The button "Contact support". With a `course_id` of 0, the bot determines the course or asks for it.
 button contact_support_button(const texts::localizer& localizer, std::int64_t course_id = 0);
 
 // Escapes what staff wrote. Links stay tappable, except those that input::is_safe_link rejects.

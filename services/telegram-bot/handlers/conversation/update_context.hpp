@@ -77,9 +77,9 @@ struct update_context
 struct reply
 {
     telegram_bot::message content;
-    std::int64_t edits = 0; // id of our message to edit; 0: send a new message
-    // The message's key in the send queue, for editing it later (storage/outgoing_messages.hpp); empty: derived from the
-    // update.
+    std::int64_t edited_message_id = 0; // id of our message to edit; 0: send a new message
+    // The message's key in the send queue, for editing it later (storage/outgoing_messages.hpp); empty: derived from
+    // the update.
     std::string key{};
 };
 

@@ -21,7 +21,7 @@ namespace {
 // Telegram shows the command list without a language code to users whose language has no list.
 constexpr std::string_view fallback_language = "en";
 
-// Above this many calls, a menu button keeps its label until next time: under load, replies need the connections.
+// With this many calls in flight, a menu button keeps its old label for now, because replies need the connections.
 constexpr std::size_t max_menu_button_calls = 16;
 
 json webhook_parameters(const webhook& webhook)
@@ -44,15 +44,15 @@ async::task<void> bot_profile::start()
         save_bot_courses(tx, ctx_.bots);
         return list_known_bots(tx);
     });
-    ctx_.localize_menu_button = [this](const update_context& update, const std::string& l) {
-        localize_menu_button(update, l);
+    ctx_.localize_menu_button = [this](const update_context& update, const std::string& language) {
+        localize_menu_button(update, language);
     };
     for (auto& app : ctx_.bots) {
         const auto stored_bot = std::ranges::find(stored_bots, app.name, &known_bot::name);
         if (stored_bot != stored_bots.end()) {
             app.id = stored_bot->id;
             app.username = stored_bot->username;
-            profiles_[app.name] = stored_bot->profile_digest;
+            profile_digests_[app.name] = stored_bot->profile_digest;
         }
         errors_[app.name] = "has not been verified with Telegram yet";
         loops_.spawn("bot profile", [this, &app] { return run_sync_loop(app); });
@@ -96,7 +96,7 @@ async::task<void> bot_profile::run_sync_loop(bot& app)
     }
 }
 
-// On failure throws a message that is worded to follow the bot's name.
+// The exception's text continues the sentence "the bot 'main' …" of check().
 async::task<telegram_response> bot_profile::call_or_throw(
     const bot& app, std::string method, std::string body)
 {
@@ -114,19 +114,19 @@ async::task<void> bot_profile::fetch_identity(bot& app)
 {
     const auto api_response = co_await call_or_throw(app, "getMe", "{}");
     const auto bot_user = json::parse(api_response.body)["result"];
-    known_bot now{
-        app.name, bot_user.value("id", std::int64_t{0}), bot_user.value("username", ""), profiles_[app.name]};
-    if (now.id != app.id || now.username != app.username) {
-        if (now.id != app.id)
-            profiles_[app.name] = now.profile_digest = "";
+    known_bot fetched{app.name, bot_user.value("id", std::int64_t{0}), bot_user.value("username", ""),
+        profile_digests_[app.name]};
+    if (fetched.id != app.id || fetched.username != app.username) {
+        if (fetched.id != app.id)
+            profile_digests_[app.name] = fetched.profile_digest = "";
         co_await ctx_.db.transact([&](db::transaction& tx) {
-            save_bot(tx, now);
+            save_bot(tx, fetched);
             save_bot_courses(tx, ctx_.bots);
         });
-        log::info("bot registered", {{"bot", app.name}, {"username", now.username}});
+        log::info("bot registered", {{"bot", app.name}, {"username", fetched.username}});
     }
-    app.id = now.id;
-    app.username = now.username;
+    app.id = fetched.id;
+    app.username = fetched.username;
 }
 
 std::string bot_profile::menu_button_json(std::string_view language, std::int64_t chat_id) const
@@ -184,16 +184,16 @@ async::task<void> bot_profile::upload_profile(const bot& app)
     if (hook != settings_.webhooks.end() && !hook->second.url.empty())
         calls.emplace_back("setWebhook", webhook_parameters(hook->second).dump());
 
-    std::string error_summary;
+    std::string all_calls;
     for (const auto& [method, parameters] : calls)
-        error_summary += method + parameters;
-    known_bot now{app.name, app.id, app.username, base::to_hex(base::sha256(error_summary))};
-    if (now.profile_digest == profiles_[app.name])
+        all_calls += method + parameters;
+    known_bot uploaded{app.name, app.id, app.username, base::to_hex(base::sha256(all_calls))};
+    if (uploaded.profile_digest == profile_digests_[app.name])
         co_return;
     for (const auto& [method, parameters] : calls)
         co_await call_or_throw(app, method, parameters);
-    co_await ctx_.db.transact([&now](db::transaction& tx) { save_bot(tx, now); });
-    profiles_[app.name] = now.profile_digest;
+    co_await ctx_.db.transact([&uploaded](db::transaction& tx) { save_bot(tx, uploaded); });
+    profile_digests_[app.name] = uploaded.profile_digest;
 }
 
 // Another program may have changed or deleted the webhook. Telegram also reports here why it can't reach us.
@@ -210,7 +210,8 @@ async::task<void> bot_profile::check_webhook(const bot& app)
     const auto error = info.value("last_error_message", "");
     const base::time_point last_error_at{
         std::chrono::seconds(info.value("last_error_date", std::int64_t{0}))};
-    const bool is_recent = last_error_at > since_ && last_error_at > base::now() - std::chrono::minutes(5);
+    const bool is_recent =
+        last_error_at > started_at_ && last_error_at > base::now() - std::chrono::minutes(5);
     if (!error.empty() && is_recent && info.value("pending_update_count", 0) > 0)
         throw std::runtime_error("is unreachable from Telegram: " + error);
 }

@@ -27,7 +27,7 @@ struct webhook
 
 struct profile_settings
 {
-    std::vector<std::pair<std::string_view, std::string_view>> commands; // name, text of the catalogue
+    std::vector<std::pair<std::string_view, std::string_view>> commands; // name, translation key
     std::map<std::string, webhook> webhooks;                             // by the bot's name
     std::chrono::milliseconds retry_interval{30'000};                    // after a failure
     std::chrono::milliseconds check_interval{60'000}; // between checks that the webhook is still ours
@@ -59,9 +59,9 @@ private:
     bot_context& ctx_;
     telegram_client& telegram_;
     profile_settings settings_;
-    std::map<std::string, std::string> profiles_; // as the database has them
-    std::map<std::string, std::string> errors_;   // by the bot's name
-    const base::time_point since_ = base::now();
+    std::map<std::string, std::string> profile_digests_; // by the bot's name
+    std::map<std::string, std::string> errors_;          // by the bot's name
+    const base::time_point started_at_ = base::now();
     async::task_group loops_;
 };
 

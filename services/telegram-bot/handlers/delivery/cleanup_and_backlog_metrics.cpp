@@ -40,21 +40,23 @@ async::task<void> update_backlog_metrics(bot_context& ctx)
         metrics::get_gauge("coursegate_telegram_updates_waiting", "Updates not handled yet");
     static auto& age =
         metrics::get_gauge("coursegate_telegram_oldest_update_seconds", "Age of the oldest unhandled update");
-    const auto size = co_await ctx.db.transact([](db::transaction& tx) { return measure_inbox_backlog(tx); });
-    updates.set(static_cast<double>(size.waiting));
-    age.set(static_cast<double>(size.oldest.count()));
+    const auto inbox =
+        co_await ctx.db.transact([](db::transaction& tx) { return measure_inbox_backlog(tx); });
+    updates.set(static_cast<double>(inbox.waiting));
+    age.set(static_cast<double>(inbox.oldest.count()));
 
-    static constexpr std::array priorities{"answer", "notice", "broadcast"};
-    const auto ledger = [](db::transaction& tx) { return queue_sizes_by_priority(tx); };
-    std::array<queue_size, priorities.size()> by_priority{};
-    for (const auto& l : co_await ctx.db.transact(ledger))
-        by_priority.at(static_cast<std::size_t>(l.priority)) = l;
-    for (std::size_t i = 0; i < priorities.size(); ++i) {
-        metrics::get_gauge(
-            "coursegate_telegram_messages_waiting", "Messages not sent yet", {{"priority", priorities[i]}})
+    // By message_priority. The metrics call a reply "answer", and a notification "notice".
+    static constexpr std::array priority_labels{"answer", "notice", "broadcast"};
+    const auto read_queue_sizes = [](db::transaction& tx) { return queue_sizes_by_priority(tx); };
+    std::array<queue_size, priority_labels.size()> by_priority{};
+    for (const auto& queue : co_await ctx.db.transact(read_queue_sizes))
+        by_priority.at(static_cast<std::size_t>(queue.priority)) = queue;
+    for (std::size_t i = 0; i < priority_labels.size(); ++i) {
+        metrics::get_gauge("coursegate_telegram_messages_waiting", "Messages not sent yet",
+            {{"priority", priority_labels[i]}})
             .set(static_cast<double>(by_priority[i].waiting));
-        metrics::get_gauge("coursegate_telegram_oldest_message_seconds", "Age of the oldest unhandled update",
-            {{"priority", priorities[i]}})
+        metrics::get_gauge("coursegate_telegram_oldest_message_seconds", "Age of the oldest unsent message",
+            {{"priority", priority_labels[i]}})
             .set(static_cast<double>(by_priority[i].oldest.count()));
     }
 }

@@ -34,12 +34,12 @@ struct poller::bot_state
 
     std::string bot;
     std::optional<db::lease> lease;
-    steady::time_point leader_until{}; // by our clock, a little early
+    steady::time_point leader_until{}; // when the lease expires at the earliest
     std::unique_ptr<async::task_group> polls;
     std::int64_t offset = 0;
     steady::time_point last_response_at = steady::now();
     std::string last_error; // what was logged last
-    base::backoff pause;
+    base::backoff backoff;
     metrics::gauge& poll_age;
 };
 
@@ -55,8 +55,9 @@ poller::~poller() = default;
 
 async::task<void> poller::start()
 {
-    for (const auto& s : bots_)
-        loops_.spawn("polling leader election", [this, &one = *s] { return run_leader_election(one); });
+    for (const auto& entry : bots_)
+        loops_.spawn(
+            "polling leader election", [this, &state = *entry] { return run_leader_election(state); });
     co_return;
 }
 
@@ -88,7 +89,7 @@ async::health poller::check() const
     async::health out;
     const auto max_delay = settings_.timeout + 3 * poll_grace_period;
     for (const auto& state : bots_) {
-        // 0 unless we lead
+        // Only the leader polls, so the other instances report 0.
         const auto silence = state->lease ? time_since_last_poll(*state) : std::chrono::seconds(0);
         state->poll_age.set(static_cast<double>(silence.count()));
         if (silence > max_delay) {
@@ -105,35 +106,35 @@ async::task<void> poller::run_leader_election(bot_state& state)
 {
     while (true) {
         const auto requested_at = steady::now();
-        std::optional<db::lease> now;
+        std::optional<db::lease> acquired;
         std::int64_t offset = 0;
-        bool is_known = true;
+        bool is_database_up = true;
         try {
-            now = co_await db_.autocommit([&](db::transaction& tx) {
+            acquired = co_await db_.autocommit([&](db::transaction& tx) {
                 return db::acquire_lease(tx, "poll/" + state.bot, settings_.instance, settings_.lease);
             });
             const auto read_offset = [&](db::transaction& tx) { return load_poll_offset(tx, state.bot); };
-            if (now && (!state.lease || state.lease->term != now->term))
+            if (acquired && (!state.lease || state.lease->term != acquired->term))
                 offset = co_await db_.transact(read_offset);
         }
         catch (const std::exception& error) {
             if (async::is_cancellation(error))
                 throw;
-            is_known = false;
+            is_database_up = false;
         }
-        if (is_known && now) {
+        if (is_database_up && acquired) {
             state.leader_until = requested_at + settings_.lease;
-            const bool is_new = !state.lease || state.lease->term != now->term;
-            state.lease = now;
-            if (is_new) {
+            const bool is_new_term = !state.lease || state.lease->term != acquired->term;
+            state.lease = acquired;
+            if (is_new_term) {
                 co_await stop_polling(state);
-                log::info("started polling", {{"bot", state.bot}, {"term", now->term}});
+                log::info("started polling", {{"bot", state.bot}, {"term", acquired->term}});
                 state.offset = offset;
                 state.last_response_at = steady::now();
                 state.polls->spawn("polling", [this, &state] { return run_poll_loop(state); });
             }
         }
-        else if (state.lease && (is_known || steady::now() > state.leader_until)) {
+        else if (state.lease && (is_database_up || steady::now() > state.leader_until)) {
             log::warning("polling taken over by another instance", {{"bot", state.bot}});
             state.lease.reset();
             co_await stop_polling(state);
@@ -164,7 +165,7 @@ async::task<void> poller::run_poll_loop(bot_state& state)
         if (!error.empty()) {
             state.last_error = error;
             log::warning("could not store updates", {{"bot", state.bot}, {"error", error}});
-            pause = state.pause.next();
+            pause = state.backoff.next();
         }
         if (pause.count() > 0)
             co_await async::sleep_for(pause);
@@ -183,7 +184,7 @@ async::task<milliseconds> poller::poll_once(bot_state& state)
             log::warning(
                 "Telegram is not responding", {{"bot", state.bot}, {"error", api_response.error().detail}});
         state.last_error = api_response.error().detail;
-        co_return state.pause.next();
+        co_return state.backoff.next();
     }
     if (!api_response->ok)
         co_return co_await handle_poll_error(state, *api_response);
@@ -193,23 +194,23 @@ async::task<milliseconds> poller::poll_once(bot_state& state)
         log::info("connection to Telegram restored", {{"bot", state.bot}});
     state.last_error.clear();
     if (updates.empty()) {
-        co_await db_.transact([&state](db::transaction& tx) {
-            save_poll_offset(tx, state.bot, state.offset);
-        }); // records the time
-        state.pause.reset();
+        // The offset is unchanged, but saving it records the time of the last successful poll.
+        co_await db_.transact(
+            [&state](db::transaction& tx) { save_poll_offset(tx, state.bot, state.offset); });
+        state.backoff.reset();
         co_return milliseconds(0);
     }
     intake_.answer_urgent_queries(state.bot, updates);
     const bool holds_lease = co_await store_update_batch(state, std::move(updates));
-    state.pause.reset();
-    // Not ours: run_leader_election() stops this loop.
+    state.backoff.reset();
+    // If the lease is lost, wait until run_leader_election() stops this loop.
     co_return holds_lease ? milliseconds(0) : settings_.lease;
 }
 
 async::task<bool> poller::store_update_batch(bot_state& state, std::vector<received_update> updates)
 {
     // Update ids may restart from a lower value, so use the last id, not the highest.
-    const auto next = updates.back().parsed.id + 1;
+    const auto next_offset = updates.back().parsed.id + 1;
     const auto new_updates = update_intake::updates_to_store(state.bot, updates);
     const auto claim_owner = intake_.claim_owner();
     const auto lease = *state.lease;
@@ -218,12 +219,12 @@ async::task<bool> poller::store_update_batch(bot_state& state, std::vector<recei
             return std::nullopt;
         auto out =
             new_updates.empty() ? stored_updates{} : store_updates(tx, state.bot, new_updates, claim_owner);
-        save_poll_offset(tx, state.bot, next);
+        save_poll_offset(tx, state.bot, next_offset);
         return out;
     });
     if (!stored)
         co_return false;
-    state.offset = next;
+    state.offset = next_offset;
     intake_.dispatch_claimed(state.bot, std::move(updates), *stored);
     co_return true;
 }
@@ -239,13 +240,13 @@ async::task<milliseconds> poller::handle_poll_error(bot_state& state, const tele
     {
         // The bot had a webhook before, but the settings now say to poll it.
         const auto deleted = co_await telegram_.call(state.bot, "deleteWebhook", "{}");
-        co_return deleted && deleted->ok ? milliseconds(0) : settings_.conflict;
+        co_return deleted && deleted->ok ? milliseconds(0) : settings_.conflict_delay;
     }
     if (api_response.status == 409)
-        co_return settings_.conflict;
+        co_return settings_.conflict_delay;
     if (api_response.is_token_rejected())
         co_return poll_delay_after_invalid_token;
-    co_return state.pause.next();
+    co_return state.backoff.next();
 }
 
 } // namespace coursegate::telegram_bot

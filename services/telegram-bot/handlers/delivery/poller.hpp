@@ -17,9 +17,9 @@ namespace coursegate::telegram_bot {
 struct poll_settings
 {
     std::string instance;
-    std::chrono::seconds timeout{25}; // how long Telegram holds a poll open; it takes 50 at most
+    std::chrono::seconds timeout{25}; // how long Telegram holds a poll open; at most 50 s
     std::chrono::milliseconds lease{9000};
-    std::chrono::milliseconds conflict{3000}; // wait when another process polls this bot
+    std::chrono::milliseconds conflict_delay{3000}; // after a 409: another process polls this bot
 };
 
 // Leadership for each bot is a row lease ("poll/<bot>"). Updates and the new offset are committed only while
@@ -43,7 +43,7 @@ public:
     async::health check() const override;
 
 private:
-    struct bot_state; // of one bot
+    struct bot_state;
 
     async::task<void> run_leader_election(bot_state& state);
     async::task<void> stop_polling(bot_state& state);

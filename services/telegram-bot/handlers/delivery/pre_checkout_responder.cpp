@@ -22,10 +22,10 @@ async::task<void> checkout_handler::answer_pre_checkout_query(std::string bot, u
     static auto& seconds =
         metrics::get_histogram("coursegate_telegram_checkout_seconds", "Time to answer a pre-checkout query");
     const metrics::stopwatch watch(seconds);
-    const auto objection = co_await find_rejection_reason(update);
-    nlohmann::json parameters{{"pre_checkout_query_id", update.query_id}, {"ok", objection.empty()}};
-    if (!objection.empty())
-        parameters["error_message"] = objection;
+    const auto rejection_reason = co_await find_rejection_reason(update);
+    nlohmann::json parameters{{"pre_checkout_query_id", update.query_id}, {"ok", rejection_reason.empty()}};
+    if (!rejection_reason.empty())
+        parameters["error_message"] = rejection_reason;
     const auto api_result =
         co_await telegram_.call(bot, "answerPreCheckoutQuery", parameters.dump(), checkout_timeout);
     if (!api_result || !api_result->ok)

@@ -24,7 +24,7 @@ struct sender_settings
     std::string instance;
     telegram_bot::rate_limits limits;
     std::size_t max_concurrent_calls = 96; // for each bot
-    int max_attempts = 8;                  // tries that fail at Telegram
+    int max_attempts = 8;                  // of one message; failures during an outage do not count
 };
 
 class sender final : public async::component
@@ -35,15 +35,15 @@ public:
 
     std::string_view name() const override { return "sender"; }
     async::task<void> start() override;
-    async::task<void> stop() override; // lets calls that have begun end
+    async::task<void> stop() override; // waits for the calls in flight
     async::health check() const override;
 
 private:
-    struct bot_state;   // of one bot
+    struct bot_state;
     struct send_result; // a message's outcome and its side effects
 
     async::task<void> run_send_loop(bot_state& state);
-    async::task<void> wait_for_work(bot_state& state, std::chrono::steady_clock::time_point until);
+    async::task<void> sleep_ignoring_wakeups(bot_state& state, std::chrono::steady_clock::time_point until);
     async::task<void> release_claims(bot_state& state);
     async::task<std::chrono::microseconds> recover_orphaned();
     async::task<void> send_message(bot_state& state, outgoing_message outgoing);
@@ -53,7 +53,7 @@ private:
         bot_state& state, const outgoing_message& outgoing, const telegram_response& api_response);
     send_result retry_or_fail(
         bot_state& state, const outgoing_message& outgoing, std::string reason, bool is_delivery_unknown);
-    void wait_for_telegram(bot_state& state);
+    void pause_until_reachable(bot_state& state);
     async::task<void> probe_until_reachable(bot_state& state);
     send_result handle_rate_limit(
         bot_state& state, const outgoing_message& outgoing, std::chrono::milliseconds pause);
@@ -67,7 +67,7 @@ private:
     bool stopping_ = false;
     async::task_group loops_;
     async::loop orphan_recovery_;
-    std::chrono::steady_clock::time_point seen_at_; // the last successful database access
+    std::chrono::steady_clock::time_point database_seen_at_;
     std::chrono::steady_clock::time_point recovery_starts_at_;
     async::task_group probes_; // probes whether Telegram is back
     async::task_group calls_;

@@ -19,7 +19,7 @@ using texts::msg;
 namespace {
 
 constexpr std::size_t updates_per_transaction = 200;
-constexpr int min_attempts = 3;
+constexpr int min_attempts_while_down = 3;
 constexpr std::chrono::seconds max_backoff{30};
 
 metrics::counter& outcome_counter(const char* outcome)
@@ -28,7 +28,7 @@ metrics::counter& outcome_counter(const char* outcome)
         "coursegate_telegram_updates_handled_total", "Updates processed, by outcome", {{"outcome", outcome}});
 }
 
-// The language is the account's, else the one chosen here, else that of their Telegram.
+// The language of the person's account, or else the one chosen with /lang, or else that of their Telegram app.
 std::string language_of(const telegram_user& user, const identity& sender_identity)
 {
     if (!sender_identity.language.empty())
@@ -48,7 +48,7 @@ new_message status_reply_for_update(const pending_update& pending, const char* k
 
 } // namespace
 
-// An entry in the shared transaction; it outlives its wait there.
+// One update's entry in the batch of identify_senders(). It lives in run_handler(), which waits for that batch.
 struct dispatcher::identity_lookup
 {
     update_sender sender;
@@ -57,7 +57,7 @@ struct dispatcher::identity_lookup
 
 dispatcher::dispatcher(
     async::executor ex, bot_context& ctx, handler_lookup find, dispatcher_settings settings)
-    : ctx_(ctx), find_(find), settings_(std::move(settings)),
+    : ctx_(ctx), find_handler_(find), settings_(std::move(settings)),
       identity_lookups_(ex, updates_per_transaction,
           [this](std::vector<identity_lookup*> lookups) { return identify_senders(lookups); }),
       results_(ex, updates_per_transaction,
@@ -84,7 +84,7 @@ async::task<void> dispatcher::stop()
     stopping_ = true;
     co_await inbox_.stop();
     co_await claims_.stop();
-    co_await active_chats_.close(false);
+    co_await active_chats_.close(/*cancel=*/false);
     try {
         co_await ctx_.db.transact(
             [this](db::transaction& tx) { release_update_claims(tx, settings_.instance); });
@@ -130,12 +130,12 @@ async::task<std::chrono::microseconds> dispatcher::claim_and_dispatch_updates()
         co_return settings_.inbox_interval;
     const auto limit = static_cast<int>(settings_.max_concurrent_chats - chat_count_);
     auto rows = co_await ctx_.db.transact([&](db::transaction& tx) {
-        return claim_pending_updates(tx, settings_.instance, bots_, position_, limit);
+        return claim_pending_updates(tx, settings_.instance, bots_, cursor_, limit);
     });
     // After the last chat, the cursor wraps around to the first.
-    const bool is_last = static_cast<int>(rows.size()) < limit;
-    const bool has_more = !is_last || !position_.is_start();
-    position_ = is_last ? chat_cursor{} : chat_cursor{rows.back().bot, rows.back().chat_id};
+    const bool is_last_page = static_cast<int>(rows.size()) < limit;
+    const bool has_more = !is_last_page || !cursor_.is_start();
+    cursor_ = is_last_page ? chat_cursor{} : chat_cursor{rows.back().bot, rows.back().chat_id};
     std::vector<claimed_update> updates;
     for (auto& row : rows) {
         claimed_update claimed{std::move(row), {}};
@@ -193,11 +193,11 @@ async::task<void> dispatcher::handle_chat_updates(std::vector<claimed_update> up
     }
 }
 
-// False: the update is postponed, and the chat waits for it.
+// Returns false if the update was postponed. The chat's later updates then have to wait for it.
 async::task<bool> dispatcher::handle_update(claimed_update& claimed)
 {
     std::string reason;
-    bool is_waiting_for_others = false;
+    bool is_dependency_down = false;
     try {
         auto result = co_await run_handler(claimed);
         co_await commit_update_result(std::move(result));
@@ -206,12 +206,12 @@ async::task<bool> dispatcher::handle_update(claimed_update& claimed)
     }
     catch (const base::dependency_down& error) {
         reason = error.what();
-        is_waiting_for_others = true;
+        is_dependency_down = true;
     }
     catch (const std::exception& error) {
         reason = error.what();
     }
-    co_return co_await handle_failure(claimed, reason, is_waiting_for_others);
+    co_return co_await handle_failure(claimed, reason, is_dependency_down);
 }
 
 async::task<update_result> dispatcher::run_handler(claimed_update& claimed)
@@ -251,7 +251,11 @@ async::task<update_result> dispatcher::run_handler(claimed_update& claimed)
     }
 
     const bool addresses_bot = parsed.kind == update_kind::button_pressed || parsed.text.starts_with('/');
-    identity_lookup lookup{{name, parsed.from, chat, parsed.is_group && !addresses_bot}, {}};
+    identity_lookup lookup{{.bot = name,
+                               .user = parsed.from,
+                               .chat_id = chat,
+                               .is_group_chatter = parsed.is_group && !addresses_bot},
+        {}};
     co_await identity_lookups_.add(&lookup);
     const auto tr = localizer_for(parsed, lookup.result); // before lookup.result is moved from
     update_context update{
@@ -261,7 +265,7 @@ async::task<update_result> dispatcher::run_handler(claimed_update& claimed)
         out.writes.emplace_back([=](db::transaction& tx) { clear_prompt(tx, name, chat); });
     if (parsed.kind == update_kind::message && addresses_bot)
         update.prompt.reset();
-    const auto handler = find_(ctx_, update);
+    const auto handler = find_handler_(ctx_, update);
     if (handler == nullptr)
         co_return out;
     auto handler_response = co_await handler(ctx_, update);
@@ -273,7 +277,7 @@ async::task<update_result> dispatcher::run_handler(claimed_update& claimed)
                            ? "update/" + std::to_string(parsed.id) + "/" + std::to_string(out.messages.size())
                            : reply.key;
         outgoing.content = std::move(reply.content);
-        outgoing.edits = reply.edits;
+        outgoing.edited_message_id = reply.edited_message_id;
         encrypt_message_secret(outgoing, ctx_.keys);
         out.messages.push_back(std::move(outgoing));
     }
@@ -282,13 +286,13 @@ async::task<update_result> dispatcher::run_handler(claimed_update& claimed)
     co_return out;
 }
 
-// Adds the writes of the update's handler. Nobody is identified, and a reply would go to a whole channel, so
-// there is none.
+// For updates about chats and their members: runs the handler without identifying the sender, and keeps only its
+// writes. A reply would go to the whole channel.
 async::task<update_result> dispatcher::run_without_reply(
     const bot& app, const update& incoming, update_result out)
 {
     update_context update{app, incoming, {}, {}, localizer_for(incoming, {}), {}};
-    if (const auto handler = find_(ctx_, update)) {
+    if (const auto handler = find_handler_(ctx_, update)) {
         auto handler_response = co_await handler(ctx_, update);
         for (auto& write : handler_response.writes)
             out.writes.push_back(std::move(write));
@@ -296,17 +300,18 @@ async::task<update_result> dispatcher::run_without_reply(
     co_return out;
 }
 
-// True: the update was given up, and the chat goes on.
+// Postpones the update with exponential backoff, or gives it up. Returns true if it was given up, so that the chat's
+// later updates can proceed.
 async::task<bool> dispatcher::handle_failure(
-    const claimed_update& claimed, const std::string& reason, bool is_waiting_for_others)
+    const claimed_update& claimed, const std::string& reason, bool is_dependency_down)
 {
     const auto attempt_count = claimed.row.attempt_count + 1;
     const auto age = base::now() - claimed.row.received_at;
     // An update may be old only because we were down, so its dependency must also fail a few times before we
     // give up.
-    const bool is_abandoned = is_waiting_for_others
-                                  ? age > settings_.dependency_timeout && attempt_count >= min_attempts
-                                  : attempt_count >= settings_.max_attempts;
+    const bool is_abandoned =
+        is_dependency_down ? age > settings_.dependency_timeout && attempt_count >= min_attempts_while_down
+                           : attempt_count >= settings_.max_attempts;
     const bool expects_reply =
         claimed.parsed.kind == update_kind::message || claimed.parsed.kind == update_kind::button_pressed;
     const auto tr = localizer_for(claimed.parsed, {});
@@ -331,13 +336,13 @@ async::task<bool> dispatcher::handle_failure(
         }
         const auto backoff = settings_.initial_backoff * (1 << std::min(attempt_count - 1, 10));
         const auto pause = std::min<std::chrono::milliseconds>(backoff, max_backoff);
-        const bool notify = is_waiting_for_others && expects_reply && attempt_count == 2;
-        const auto delay_notice = status_reply_for_update(claimed.row, "late",
+        const bool should_report_delay = is_dependency_down && expects_reply && attempt_count == 2;
+        const auto delay_reply = status_reply_for_update(claimed.row, "late",
             tr.text(msg("This is taking longer than usual. I will reply as soon as I can.")));
         co_await ctx_.db.transact([&](db::transaction& tx) {
             postpone_update(tx, settings_.instance, claimed.row, pause);
-            if (notify)
-                telegram_bot::enqueue_messages(tx, {delay_notice});
+            if (should_report_delay)
+                telegram_bot::enqueue_messages(tx, {delay_reply});
         });
         outcome_counter("postponed").increment();
     }
@@ -379,8 +384,8 @@ async::task<void> dispatcher::commit_update_result(update_result result)
     co_await results_.add(&result);
 }
 
-// When nobody knows whether the commit happened, the updates are written again: a finished update has no owner any
-// more, so the second write changes nothing.
+// Retries until the database is back. That is safe even if an earlier commit went through unnoticed, because an update
+// that is marked as handled is skipped.
 async::task<void> dispatcher::commit_batch(std::vector<const update_result*> results)
 {
     const auto body = [&](db::transaction& tx) {

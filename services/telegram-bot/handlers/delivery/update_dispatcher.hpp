@@ -2,7 +2,7 @@
 // handler and commits the response.
 //
 // Concurrent updates are batched: one statement identifies the senders in all active chats, and one transaction
-// commits all updates that end at the same moment.
+// commits all updates that finish at the same moment.
 #pragma once
 
 #include "handlers/conversation/update_context.hpp"
@@ -53,14 +53,14 @@ public:
 
     std::string_view name() const override { return "dispatcher"; }
     async::task<void> start() override;
-    async::task<void> stop() override; // lets the updates that have begun end
+    async::task<void> stop() override; // waits for the updates that are being handled
     async::health check() const override;
 
     // The name under which new updates may be stored as claimed and then passed to dispatch(); empty while the
     // dispatcher is full.
     std::string claim_owner() const;
-    void dispatch(std::vector<claimed_update> updates); // in their order
-    void wake() { inbox_.wake(); }                      // other updates wait in the inbox
+    void dispatch(std::vector<claimed_update> updates); // in the order of their arrival
+    void wake() { inbox_.wake(); }                      // makes it look for unclaimed updates
 
 private:
     struct identity_lookup;
@@ -74,7 +74,7 @@ private:
     async::task<update_result> run_handler(claimed_update& claimed);
     async::task<update_result> run_without_reply(const bot& app, const update& incoming, update_result out);
     async::task<bool> handle_failure(
-        const claimed_update& claimed, const std::string& reason, bool is_waiting_for_others);
+        const claimed_update& claimed, const std::string& reason, bool is_dependency_down);
     async::task<void> commit_update_result(update_result result);
     async::task<void> identify_senders(std::vector<identity_lookup*> lookups);
     async::task<void> commit_batch(std::vector<const update_result*> results);
@@ -82,14 +82,14 @@ private:
     const bot* find_bot(const std::string& name) const;
 
     bot_context& ctx_;
-    handler_lookup find_;
+    handler_lookup find_handler_;
     dispatcher_settings settings_;
     std::vector<std::string> bots_;
-    // Without batches, 2 cores give 600 replies a second instead of 2,600.
+    // Without batches, 2 cores handle 600 replies a second instead of 2,600.
     async::batcher<identity_lookup*> identity_lookups_;
-    // Without batches, 2 cores give 1,100 replies a second instead of 2,600.
+    // Without batches, 2 cores handle 1,100 replies a second instead of 2,600.
     async::batcher<const update_result*> results_;
-    chat_cursor position_;
+    chat_cursor cursor_;
     std::list<const std::vector<claimed_update>*> in_flight_; // the claimed updates of each chat
     std::size_t chat_count_ = 0;
     bool stopping_ = false;

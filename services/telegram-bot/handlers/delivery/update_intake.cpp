@@ -39,8 +39,8 @@ std::function<void(db::transaction&)> payment_side_effect(const std::string& bot
 } // namespace
 
 update_intake::update_intake(
-    async::executor ex, telegram_client& telegram, checkout_handler& payments, dispatcher& dispatcher)
-    : telegram_(telegram), payments_(payments), dispatcher_(dispatcher), calls_(std::move(ex))
+    async::executor ex, telegram_client& telegram, checkout_handler& checkouts, dispatcher& dispatcher)
+    : telegram_(telegram), checkouts_(checkouts), dispatcher_(dispatcher), calls_(std::move(ex))
 {}
 
 void update_intake::answer_urgent_queries(const std::string& bot, const std::vector<received_update>& updates)
@@ -55,7 +55,7 @@ void update_intake::answer_urgent_queries(const std::string& bot, const std::vec
         }
         else if (received.parsed.kind == update_kind::checkout) {
             auto body = [this, bot, u = received.parsed] {
-                return payments_.answer_pre_checkout_query(bot, u);
+                return checkouts_.answer_pre_checkout_query(bot, u);
             };
             calls_.spawn("answer pre-checkout query", std::move(body));
         }
@@ -78,9 +78,10 @@ std::vector<new_update> update_intake::updates_to_store(
     const std::string& bot, const std::vector<received_update>& updates)
 {
     std::vector<new_update> out;
-    for (const auto& r : updates)
-        if (needs_handler(r.parsed))
-            out.push_back({r.parsed.id, r.parsed.chat_id, r.json, payment_side_effect(bot, r.parsed)});
+    for (const auto& received : updates)
+        if (needs_handler(received.parsed))
+            out.push_back({received.parsed.id, received.parsed.chat_id, received.json,
+                payment_side_effect(bot, received.parsed)});
     return out;
 }
 
@@ -91,7 +92,11 @@ void update_intake::dispatch_claimed(
     for (auto& received : updates)
         if (stored.claimed.contains(received.parsed.id)) {
             claimed_update claimed;
-            claimed.row = {bot, received.parsed.id, received.parsed.chat_id, {}, 0, base::now()};
+            claimed.row = {.bot = bot,
+                .id = received.parsed.id,
+                .chat_id = received.parsed.chat_id,
+                .body = {}, // already parsed
+                .received_at = base::now()};
             claimed.parsed = std::move(received.parsed);
             claimed_updates.push_back(std::move(claimed));
         }

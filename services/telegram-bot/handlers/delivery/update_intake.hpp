@@ -19,11 +19,11 @@ class update_intake final : public async::component
 {
 public:
     update_intake(
-        async::executor ex, telegram_client& telegram, checkout_handler& payments, dispatcher& dispatcher);
+        async::executor ex, telegram_client& telegram, checkout_handler& checkouts, dispatcher& dispatcher);
 
     std::string_view name() const override { return "update-intake"; }
     async::task<void> start() override { co_return; }
-    async::task<void> stop() override { co_await calls_.close(false); }
+    async::task<void> stop() override { co_await calls_.close(/*cancel=*/false); }
     async::health check() const override { return {}; }
 
     // The fast path: answers a pressed button, so that its loading indicator stops, and accepts or rejects a checkout.
@@ -34,7 +34,8 @@ public:
     static std::vector<new_update> updates_to_store(
         const std::string& bot, const std::vector<received_update>& updates);
 
-    // Call after storing. Passes the updates that were claimed for the dispatcher to it.
+    // Call after storing the updates. Hands those that were stored as claimed to the dispatcher, and wakes it for the
+    // rest.
     void dispatch_claimed(
         const std::string& bot, std::vector<received_update> updates, const stored_updates& stored);
 
@@ -45,7 +46,7 @@ private:
     async::task<void> answer_callback_query(std::string bot, std::string query_id);
 
     telegram_client& telegram_;
-    checkout_handler& payments_;
+    checkout_handler& checkouts_;
     dispatcher& dispatcher_;
     async::task_group calls_;
 };

@@ -18,6 +18,7 @@ bool has_valid_secret(const http::request& request, const std::string& secret)
         request.headers.get("X-Telegram-Bot-Api-Secret-Token").value_or(""), secret);
 }
 
+// Runs before a large body is read, so that an unauthenticated request cannot make the server buffer it.
 async::task<http::admission> authenticate_telegram(const http::request& request, const std::string& secret)
 {
     http::admission out;
@@ -47,8 +48,8 @@ std::vector<http::route> webhooks::routes()
         out.push_back({"POST", "/telegram/" + bot,
             [this, &name = bot](http::request& request) { return handle_request(name, request); },
             max_update_bytes});
-        out.back().admit = [&wanted = secret](http::request& request, std::size_t) {
-            return authenticate_telegram(request, wanted);
+        out.back().admit = [&expected_secret = secret](http::request& request, std::size_t) {
+            return authenticate_telegram(request, expected_secret);
         };
     }
     return out;

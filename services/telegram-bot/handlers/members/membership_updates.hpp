@@ -15,7 +15,7 @@ inline async::task<response> handle_member_update(bot_context&, const update_con
         if (u.kind == update_kind::join_requested)
             record_join_request(tx, b.name, u);
         else if (!u.member.is_bot)
-            record_membership(tx, b.name, u, u.from.id == b.id);
+            record_membership(tx, b.name, u, /*is_by_bot=*/u.from.id == b.id);
     });
     co_return out;
 }

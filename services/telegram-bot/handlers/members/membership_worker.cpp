@@ -30,7 +30,7 @@ std::string step_parameters(const member_step& step)
     if (step.step == member_step_kind::createChatInviteLink ||
         step.step == member_step_kind::editChatInviteLink)
         out["creates_join_request"] = true;
-    // changes nothing: Telegram has no other way to ask about a link
+    // This edit changes nothing. It is the only way to ask Telegram whether a link is still valid.
     if (step.step == member_step_kind::editChatInviteLink)
         out["invite_link"] = step.invite_link;
     return out.dump();
@@ -62,7 +62,7 @@ membership_worker::membership_worker(async::executor ex, bot_context& ctx, teleg
 async::task<void> membership_worker::stop()
 {
     co_await loops_.stop();
-    co_await calls_.close(false);
+    co_await calls_.close(/*cancel=*/false);
 }
 
 async::task<std::chrono::microseconds> membership_worker::sweep_due_channels()
@@ -75,7 +75,7 @@ async::task<std::chrono::microseconds> membership_worker::sweep_due_channels()
 
 async::task<std::chrono::microseconds> membership_worker::process_steps()
 {
-    const int capacity = max_member_calls - running_;
+    const int capacity = max_member_calls - running_calls_;
     if (capacity == 0 || ctx_.bots.empty())
         co_return membership_poll_interval;
     std::vector<std::string> bots;
@@ -91,7 +91,7 @@ async::task<std::chrono::microseconds> membership_worker::process_steps()
     });
     for (const auto& step : steps)
         if (!is_notification_step(step.step)) {
-            ++running_;
+            ++running_calls_;
             calls_.spawn("channel membership call", [this, step] { return execute_step(step); });
         }
     if (!steps.empty())
@@ -108,7 +108,7 @@ async::task<void> membership_worker::execute_step(member_step step)
         membership_worker& owner;
         ~running_call()
         {
-            --owner.running_;
+            --owner.running_calls_;
             owner.steps_.wake();
         }
     };

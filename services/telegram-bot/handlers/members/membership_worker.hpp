@@ -43,8 +43,8 @@ private:
     async::loops loops_;
     async::loop& steps_;
     async::task_group calls_;
-    int running_ = 0; // calls
-    // Until then a retry or the end of a pause may come due.
+    int running_calls_ = 0;
+    // Until this time the loop polls every second, because a retry or the end of a pause may come due.
     std::chrono::steady_clock::time_point busy_until_{};
 };
 

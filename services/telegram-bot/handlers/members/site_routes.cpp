@@ -1,4 +1,4 @@
-// Each write is one transaction and sets a value, so after a crash a resent request does the same.
+// The pages and the API of channel members. Each write is one transaction and is idempotent.
 #include "handlers/members/site_routes.hpp"
 
 #include "storage/member_lists.hpp"
@@ -45,7 +45,7 @@ async::task<nlohmann::json> read_own_channels(
 async::task<http::response> own_channels_page(
     const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
-    auto data = co_await read_own_channels(ctx, viewer, true);
+    auto data = co_await read_own_channels(ctx, viewer, /*is_page=*/true);
     if (const auto item = request.query.get("item")) {
         for (auto& channel : data["channels"])
             if (channel["channel_id"] == *item) {
@@ -64,7 +64,7 @@ async::task<http::response> own_channels_route(
     const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
-    const auto channels = co_await read_own_channels(ctx, viewer, false);
+    const auto channels = co_await read_own_channels(ctx, viewer, /*is_page=*/false);
     co_return http::response::json(200, channels);
 }
 
@@ -106,7 +106,7 @@ async::task<http::response> members_page(
     const auto skipped = query.offset();
     query.reject_unread_fields();
     auto data = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
-        auto out = members_json(tx, viewer, id, skipped, members_per_page, true);
+        auto out = members_json(tx, viewer, id, skipped, members_per_page, /*with_links=*/true);
         out["audience_actions"] =
             site::audience_actions(tx, viewer, "channel_members:" + base::to_string(id));
         if (auto& actions = out["audience_actions"];
@@ -116,8 +116,8 @@ async::task<http::response> members_page(
     });
     data["channel_id"] = base::to_string(id);
     data["may_change"] = rights_of(viewer).can_edit(data["course_id"]);
-    data["has_held"] = data["pending_removal_count"] > 0;
-    data["has_asking"] = data["join_request_count"] > 0;
+    data["has_pending_removals"] = data["pending_removal_count"] > 0;
+    data["has_join_requests"] = data["join_request_count"] > 0;
     data["is_counted"] = !data["unidentified_member_count"].is_null();
     for (auto& m : data["members"])
         m["is_" + m["status"].get<std::string>()] = true;
@@ -137,7 +137,8 @@ async::task<http::response> list_members_route(
     co_return http::response::json(200, result);
 }
 
-// Whether one member, or else all whose removal is held, are removed when they lack access.
+// The author's decision whether the bot removes a member who lacks access. Without `telegram_id`, it applies to all
+// members whose removal awaits approval.
 struct member_decision
 {
     base::uuid channel_id{};
@@ -151,19 +152,21 @@ int apply_member_decision(
 {
     const auto course_id = load_visible_member_counts(tx, viewer, decision.channel_id).course_id;
     site::require_can_edit(viewer, course_id);
-    if (!decision.is_managed) // the person stays without access
+    if (!decision.is_managed) // keeping a member gives them free access
         site::require_free_access(viewer, course_id, "is_managed");
-    const auto before = decision.telegram_id ? set_auto_removal(tx, decision.channel_id,
-                                                   *decision.telegram_id, decision.is_managed)
-                                             : std::nullopt;
-    if (decision.telegram_id && !before)
+    const auto was_managed = decision.telegram_id ? set_auto_removal(tx, decision.channel_id,
+                                                        *decision.telegram_id, decision.is_managed)
+                                                  : std::nullopt;
+    if (decision.telegram_id && !was_managed)
         throw site::not_found("The member was not found or is a channel administrator.", "telegram_id");
-    const int people = before ? 1 : resolve_held_removals(tx, decision.channel_id, decision.is_managed);
+    const auto for_held =
+        decision.is_managed ? removal_decision::remove_members : removal_decision::keep_members;
+    const int people = was_managed ? 1 : resolve_held_removals(tx, decision.channel_id, for_held);
     const nlohmann::json after{{"is_managed", decision.is_managed}, {"people", people}};
     if (people > 0)
         site::write_audit(tx, "telegram-bot", by, "channel_member.decide",
             "course/" + std::to_string(course_id) + "/channel/" + base::to_string(decision.channel_id),
-            {{"is_managed", before.value_or(true)}}, after);
+            {{"is_managed", was_managed.value_or(true)}}, after);
     return people;
 }
 

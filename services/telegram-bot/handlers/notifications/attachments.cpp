@@ -47,7 +47,9 @@ std::vector<message> attach_to_message(const bot_context& ctx, const texts::loca
     std::vector<message> codes;
     for (const auto& [caption, encrypted] : notification.qr_codes)
         if (const auto path = events::decrypt_attachment(*ctx.keys, encrypted))
-            codes.push_back({escape_html(truncate_text(caption, 300)), {}, true, ctx.site + *path});
+            codes.push_back({.html = escape_html(truncate_text(caption, 300)),
+                .is_silent = true,
+                .qr_code = ctx.site + *path});
     if (codes.empty() || notification.topic != events::topics::purchases)
         return codes;
     out.qr_code = codes.front().qr_code;

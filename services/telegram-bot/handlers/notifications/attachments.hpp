@@ -1,5 +1,5 @@
-// The QR codes and files of a requested notification. They stay encrypted in telegram.notification_requests, which loses them
-// when the notification ends, and an email gets them only while it is being sent.
+// The QR codes and files of a requested notification. They are stored encrypted in telegram.notification_requests until
+// the notification has been sent or has failed. An email gets the decrypted files only while it is being sent.
 #pragma once
 
 #include "handlers/conversation/update_context.hpp"
@@ -12,13 +12,14 @@
 
 namespace coursegate::telegram_bot {
 
-// Empty if they are valid.
+// Says what is wrong with the QR codes or files; empty if they are valid.
 std::string attachments_error(const bot_context& ctx, const events::notification_requested& notification);
 
-// Both leave out what was encrypted with a key that has left SECRET_KEY since.
+// This function and the next skip an attachment whose encryption key has since been removed from SECRET_KEY.
 void attach_to_email(
     const bot_context& ctx, const events::notification_requested& notification, mail::email_message& email);
-// A purchase is one message, so `out` becomes the caption of its first code. Otherwise returns the images to send below.
+// Returns one message for each QR code, to be sent after `out`. A purchase must be a single message, so there `out`
+// becomes the caption of the first QR code, and nothing is returned.
 std::vector<message> attach_to_message(const bot_context& ctx, const texts::localizer& tr,
     const events::notification_requested& notification, message& out);
 

@@ -95,9 +95,9 @@ void notify_member(db::transaction& tx, const bot_context& ctx, const member_ste
         return;
     const auto account = find_student_by_telegram(tx, step.telegram_id);
     auto notification = member_notification(step, details, account);
-    if (account && step.step == member_step_kind::notify_removed)
-    { // as a notification it goes by email where the bot can't write
-        // Members have asked to join, so no limit applies. But an owner can also add people, so a block does.
+    if (account && step.step == member_step_kind::notify_removed) {
+        // A removal is stored as a notification request, so that it falls back to email. The sender's daily limit
+        // does not apply, because members have asked to join. A block does, because an owner can also add people.
         if (has_blocked_course(tx, account->user_id, details.course_id))
             return;
         notification.is_requested = true;
@@ -117,12 +117,13 @@ void notify_member(db::transaction& tx, const bot_context& ctx, const member_ste
     outgoing.chat_id = step.telegram_id;
     outgoing.key = notification.deduplication_key;
     outgoing.content = notification_as_message(ctx, tr, notification);
-    // A link, because it starts the bot: after a request alone, a bot may write for five minutes only.
-    const auto& b = *std::ranges::find(ctx.bots, step.bot, &bot::name);
-    const auto linking =
-        url_button(tr.text(texts::msg("Link my account")), "https://t.me/" + b.username + "?start=link");
+    // The button is a /start link and not a callback: unless the person starts the bot, Telegram lets it write only for
+    // five minutes after the join request.
+    const auto& sending_bot = *std::ranges::find(ctx.bots, step.bot, &bot::name);
+    const auto link_account_button = url_button(
+        tr.text(texts::msg("Link my account")), "https://t.me/" + sending_bot.username + "?start=link");
     if (!account)
-        outgoing.content.rows.insert(outgoing.content.rows.begin(), std::vector<button>{linking});
+        outgoing.content.rows.insert(outgoing.content.rows.begin(), std::vector<button>{link_account_button});
     telegram_bot::enqueue_messages(tx, {outgoing});
 }
 

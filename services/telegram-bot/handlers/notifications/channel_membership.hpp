@@ -13,7 +13,7 @@ namespace coursegate::telegram_bot {
 // The prefix of the `deduplication_key` of removal notifications.
 inline constexpr std::string_view removal_key_prefix = "channel/";
 
-// Says why a request waits ("notify_waiting"), or why the person was removed ("notify_removed"), and how to get access.
+// Tells a person why their join request is pending, or why they were removed, and how to get access.
 void notify_member(db::transaction& tx, const bot_context& ctx, const member_step& step);
 
 // Adds a button for each channel that the recipient has access to but has not joined; with `course_id`, only
@@ -21,7 +21,8 @@ void notify_member(db::transaction& tx, const bot_context& ctx, const member_ste
 void add_join_buttons(db::transaction& tx, const texts::localizer& tr, const base::uuid& user_id,
     std::optional<std::int64_t> course_id, message& out);
 
-// The same for the text of an email, whose reader may not have linked Telegram yet.
+// The same for an email, whose reader may not have linked Telegram yet. With `is_main_action`, the link is set apart as
+// a paragraph of its own.
 void add_join_instructions(db::transaction& tx, const bot_context& ctx, const texts::localizer& tr,
     const events::notification_requested& notification, bool is_main_action, std::string& email);
 

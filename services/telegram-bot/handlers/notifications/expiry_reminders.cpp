@@ -14,11 +14,11 @@ void send_expiry_reminder(
     const auto quiet = quiet_hours_of(recipient);
     if (!recipient.has_account || (quiet && quiet_until(*quiet, recipient.now)))
         return;
-    const auto bot = channel_selector(tx, ctx, recipient, has_mail)
-                         .channel_for(reminder.course_id, reminder.has_telegram_failed);
-    if (!bot || recipient.has_muted(events::topics::expiry))
+    const auto channel = channel_selector(tx, ctx, recipient, has_mail)
+                             .channel_for(reminder.course_id, reminder.has_telegram_failed);
+    if (!channel || recipient.has_muted(events::topics::expiry))
         return record_unreachable(tx, reminder);
-    // An author can move the end again and again.
+    // The sender limits apply, because an author could cause any number of reminders by moving the expiry date.
     const auto deduplication_key =
         "closing/" + std::to_string(reminder.course_id) + "/" + base::to_iso8601(reminder.closes_at);
     const auto admitted = check_sender_limits(
@@ -29,7 +29,7 @@ void send_expiry_reminder(
     const expiring_course course{reminder.title, reminder.closes_at};
     new_notification notification;
     notification.id = reminder.notification_id;
-    notification.bot = *bot;
+    notification.bot = channel->bot;
     auto by_telegram = expiry_message(ctx, tr, course);
     auto by_mail = expiry_email(ctx, tr, course);
     if (admitted.token)
@@ -43,8 +43,8 @@ std::optional<base::uuid> send_expiry_reminders(
     db::transaction& tx, const bot_context& ctx, bool has_mail, const std::optional<base::uuid>& after)
 {
     const auto page = find_due_expiry_reminders(tx, after);
-    for (const auto& c : page.reminders)
-        send_expiry_reminder(tx, ctx, has_mail, c);
+    for (const auto& reminder : page.reminders)
+        send_expiry_reminder(tx, ctx, has_mail, reminder);
     return page.last;
 }
 

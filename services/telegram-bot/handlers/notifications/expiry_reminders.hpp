@@ -7,9 +7,9 @@
 
 namespace coursegate::telegram_bot {
 
-// Checks a page of accounts after the cursor `after`. Returns the last of them, or nullopt when all were checked. A
-// person in quiet hours is notified in a later round. Everything happens in this transaction: a crash before the
-// commit changes nothing, and after it the messages and emails are rows that any instance sends.
+// Reminds one page of accounts, which starts after the cursor `after`. Returns the next cursor, or nullopt after the
+// last page. A person in quiet hours is reminded in a later round. A crash before the commit changes nothing; after it,
+// any instance sends the queued messages and emails.
 std::optional<base::uuid> send_expiry_reminders(
     db::transaction& tx, const bot_context& ctx, bool has_mail, const std::optional<base::uuid>& after);
 

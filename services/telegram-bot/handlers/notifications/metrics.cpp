@@ -6,14 +6,14 @@ namespace coursegate::telegram_bot {
 
 void record_metrics(const std::vector<notification_delays>& delivered)
 {
-    // Up to a night of quiet hours.
+    // The largest bucket, 12 hours, covers a night of quiet hours.
     static const std::vector<double> buckets{1, 2, 3, 5, 10, 30, 60, 90, 300, 1800, 3600, 14400, 43200};
     for (const auto& delivery : delivered) {
         auto& seconds = metrics::get_histogram("coursegate_notification_seconds",
             "Time from Boomstream confirmation to student notification, excluding backfill",
             {{"channel", std::string(base::name_of(delivery.channel))}}, buckets);
-        for (const auto& d : delivery.delays)
-            seconds.observe(d);
+        for (const auto& delay : delivery.delays)
+            seconds.observe(delay);
     }
 }
 
@@ -21,9 +21,9 @@ void record_metrics(const notification_backlog& waiting)
 {
     constexpr auto name = "coursegate_notifications_waiting";
     constexpr auto help = "Unlocked lessons awaiting a notification, plus notifications being delivered";
-    static auto& openings = metrics::get_gauge(name, help, {{"what", "lessons"}});
+    static auto& unlocks = metrics::get_gauge(name, help, {{"what", "lessons"}});
     static auto& notifications = metrics::get_gauge(name, help, {{"what", "notifications"}});
-    openings.set(static_cast<double>(waiting.unlocks));
+    unlocks.set(static_cast<double>(waiting.unlocks));
     notifications.set(static_cast<double>(waiting.notifications));
 }
 

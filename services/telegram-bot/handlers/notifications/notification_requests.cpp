@@ -57,7 +57,7 @@ std::string validation_error_of(const bot_context& ctx, const events::notificati
     return error;
 }
 
-// A receipt waits for the end of quiet hours, but cannot be turned off.
+// Urgent notifications and receipts are sent even if the person has turned all channels off.
 bool overrides_channel_settings(const events::notification_requested& event)
 {
     return event.urgent ||
@@ -67,13 +67,13 @@ bool overrides_channel_settings(const events::notification_requested& event)
 // A support reply goes to the chat in which the question was asked. Otherwise Telegram comes first, as for all
 // notifications. If no enabled channel reaches the person, an urgent notification or a receipt also uses the channels
 // that they have switched off.
-std::optional<std::string> choose_channel(db::transaction& tx, const bot_context& ctx, subscriber recipient,
-    bool has_mail, const notification_request& request)
+std::optional<delivery_channel> choose_channel(db::transaction& tx, const bot_context& ctx,
+    subscriber recipient, bool has_mail, const notification_request& request)
 {
     if (const auto question = find_question_message(tx, request.event.deduplication_key);
         question && question->is_answer && !request.has_telegram_failed && recipient.telegram_id != 0 &&
         std::ranges::count(ctx.bots, question->bot, &bot::name) > 0)
-        return question->bot;
+        return delivery_channel{question->bot};
     auto channel = channel_selector(tx, ctx, recipient, has_mail)
                        .channel_for(request.event.course_id, request.has_telegram_failed);
     if (channel || !overrides_channel_settings(request.event))
@@ -84,14 +84,16 @@ std::optional<std::string> choose_channel(db::transaction& tx, const bot_context
         .channel_for(request.event.course_id, request.has_telegram_failed);
 }
 
-// A purchase is one message: its videos get no notification of their own (is_unlocked_by_purchase).
+// Adds the buttons for an order's video and channels. A buyer gets a single message, because the videos that a purchase
+// unlocks have no notification of their own (is_unlocked_by_purchase).
 void add_order_actions(db::transaction& tx, const bot_context& ctx, const texts::localizer& tr,
     const events::notification_requested& notification, message& by_telegram, email_text& by_mail)
 {
     const auto play =
         first_play_button(tx, ctx, tr, notification.user_id, base::to_string(*notification.order_id));
     add_join_buttons(tx, tr, notification.user_id, notification.course_id, by_telegram);
-    add_join_instructions(tx, ctx, tr, notification, !play && notification.attachments.empty(), by_mail.text);
+    const bool is_main_action = !play && notification.attachments.empty();
+    add_join_instructions(tx, ctx, tr, notification, is_main_action, by_mail.text);
     if (play)
         by_telegram.rows.insert(by_telegram.rows.begin(), std::vector<button>{*play});
 }
@@ -124,7 +126,7 @@ void append_support_message(
 
 void queue_requested_notification(db::transaction& tx, const bot_context& ctx, const subscriber& recipient,
     const notification_request& request, const std::optional<unsolicited_notification>& unsolicited,
-    const std::string& bot, bool is_quiet)
+    const delivery_channel& channel, bool is_quiet)
 {
     const auto admitted = unsolicited ? check_sender_limits(tx, *unsolicited) : admission{};
     if (!admitted.drop_reason.empty()) {
@@ -134,26 +136,27 @@ void queue_requested_notification(db::transaction& tx, const bot_context& ctx, c
     const texts::localizer tr(ctx.texts, recipient.locale, recipient.now);
     auto by_telegram = notification_as_message(ctx, tr, request.event);
     auto by_mail = notification_as_email(ctx, tr, request.event);
-    if (const auto m = find_question_message(tx, request.event.deduplication_key)) {
-        append_support_message(tr, *m, by_telegram, by_mail);
+    if (const auto question = find_question_message(tx, request.event.deduplication_key)) {
+        append_support_message(tr, *question, by_telegram, by_mail);
         by_telegram.is_silent = is_quiet;
     }
     for (const auto add_buttons : ctx.hooks.on_notification)
         add_buttons(tr, request.event.deduplication_key, by_telegram);
-    const auto offered =
+    const auto opt_out_offered =
         choose_opt_out(request.event.effective_topic(), admitted.token.has_value(), admitted.is_student);
-    if (offered == opt_out::settings) // an email has the link in its footer
+    if (opt_out_offered == opt_out::settings) // an email has the link in its footer
         by_telegram.html += "\n\n" + translate_html(tr, texts::msg("Notification settings: /notify"));
-    else if (offered == opt_out::block_sender)
+    else if (opt_out_offered == opt_out::block_sender)
         add_block_sender_link(ctx, tr, *admitted.token, by_telegram, by_mail);
     new_notification notification;
     notification.id = base::new_uuid();
-    notification.bot = bot;
+    notification.bot = channel.bot;
     notification.is_urgent = overrides_channel_settings(request.event);
     notification.until = request.event.until;
     if (request.event.order_id)
         add_order_actions(tx, ctx, tr, request.event, by_telegram, by_mail);
-    if (request.event.deduplication_key.starts_with(removal_key_prefix)) // access often ends at midnight
+    // Access often ends at midnight, so a removal from a channel arrives without sound in quiet hours.
+    if (request.event.deduplication_key.starts_with(removal_key_prefix))
         by_telegram.is_silent = is_quiet;
     auto qr_images = attach_to_message(ctx, tr, request.event, by_telegram);
     enqueue_notification(tx, recipient, notification, std::move(by_telegram), std::move(by_mail),
@@ -188,8 +191,8 @@ bool send_requested_notifications(
             drop_notification_request(tx, request.event, "notification expired");
         else if (is_quiet && !request.event.urgent)
             has_deferred = true;
-        else if (const auto bot = choose_channel(tx, ctx, recipient, has_mail, request))
-            queue_requested_notification(tx, ctx, recipient, request, unsolicited, *bot, is_quiet);
+        else if (const auto channel = choose_channel(tx, ctx, recipient, has_mail, request))
+            queue_requested_notification(tx, ctx, recipient, request, unsolicited, *channel, is_quiet);
         else
             drop_notification_request(tx, request.event, "recipient is unreachable");
     }

@@ -1,5 +1,5 @@
-// Notifications that other daemons request: notification_requested → telegram.notification_requests → telegram.notifications, as with
-// unlocks.
+// Notifications that other daemons request. The event notification_requested is stored in
+// telegram.notification_requests, and becomes a row of telegram.notifications when its recipient is due.
 #pragma once
 
 #include "handlers/conversation/update_context.hpp"
@@ -10,7 +10,7 @@
 
 namespace coursegate::telegram_bot {
 
-// Crash before the commit: the event is redelivered. Crash after it: the fact is stored, and storing it again
+// Crash before the commit: the event is redelivered. Crash after it: the request is stored, and storing it again
 // changes nothing. An event that can't be rendered becomes a dead letter, whose reason begins with the
 // invalid member.
 struct on_notification_requested
@@ -21,10 +21,9 @@ struct on_notification_requested
         const events::notification_requested& event, events::message_context& context) const;
 };
 
-// Creates all waiting notifications for this person, whose subscriber row the caller has locked. In quiet hours it
-// creates only the urgent ones. True: some notifications wait for the end of the quiet hours. Everything happens in
-// this transaction: a crash before the commit changes nothing, and after it the messages and emails are rows that any
-// instance sends.
+// Creates the requested notifications that wait for this person, whose subscriber row the caller has locked. In quiet
+// hours it creates only the urgent ones, and returns true if others are left. A crash before the commit changes
+// nothing; after it, any instance sends the queued messages and emails.
 bool send_requested_notifications(
     db::transaction& tx, const bot_context& ctx, const subscriber& recipient, bool has_mail, bool is_quiet);
 

@@ -22,7 +22,7 @@ namespace {
 using std::chrono::microseconds;
 
 constexpr std::chrono::seconds metrics_interval{15};
-// Ends of access are known days ahead; this interval is also short enough for an end that was just set.
+// Expiry dates are usually known days ahead, but an author may also set one that is close.
 constexpr std::chrono::seconds expiry_poll_interval{60};
 // A student whose notification fails because of a bug is postponed, so that the others go first.
 constexpr std::chrono::minutes failure_retry_delay{1};
@@ -95,15 +95,15 @@ struct notification_sender::impl
 
     async::task<microseconds> notify_due_students()
     {
-        std::optional<microseconds> next;
+        std::optional<microseconds> next_due_in;
         std::optional<base::uuid> user_id;
         std::string error;
-        auto body = [this, &next, &user_id](db::transaction& tx) {
+        auto notify_one = [this, &next_due_in, &user_id](db::transaction& tx) {
             const bool notified = notify_next_student(tx, ctx, has_mail, user_id).has_value();
-            next = notified ? microseconds(0) : time_until_next_subscriber(tx);
+            next_due_in = notified ? microseconds(0) : time_until_next_subscriber(tx);
         };
         try {
-            co_await ctx.db.transact(body);
+            co_await ctx.db.transact(notify_one);
         }
         catch (const base::dependency_down&) {
             throw;
@@ -114,11 +114,12 @@ struct notification_sender::impl
             error = failure.what();
         }
         if (error.empty())
-            co_return std::min<microseconds>(next.value_or(db::fallback_interval), db::fallback_interval);
+            co_return std::min<microseconds>(
+                next_due_in.value_or(db::fallback_interval), db::fallback_interval);
         log::error("could not notify student of unlocked lessons",
             {{"user_id", base::to_string(*user_id)}, {"error", error}});
         co_await ctx.db.transact([&user_id](db::transaction& tx) {
-            schedule_subscriber(tx, *user_id, base::now() + failure_retry_delay, false, false);
+            schedule_subscriber(tx, *user_id, {.due_at = base::now() + failure_retry_delay});
         });
         co_return microseconds(0);
     }
@@ -149,7 +150,7 @@ struct notification_sender::impl
     bool has_mail;
     mail::queue emails;
     async::loops loops;
-    std::optional<base::uuid> expiry_cursor; // cursor: the last account checked; nullopt: start over
+    std::optional<base::uuid> expiry_cursor; // the last account checked; nullopt: start over
 };
 
 notification_sender::notification_sender(

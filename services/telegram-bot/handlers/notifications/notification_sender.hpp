@@ -1,7 +1,7 @@
 // Notifications about unlocked videos: sent once, soon, and batched, by Telegram or by email.
 //
-// grant_issued → telegram.unlocked_lessons (here) → telegram.notifications (unlocked_lessons.hpp) → the send queue, or an email
-// (email_hooks.hpp) → notification_sent. Each arrow is one transaction.
+// grant_issued → telegram.unlocked_lessons (here) → telegram.notifications (unlocked_lessons.hpp) → the send queue, or
+// an email (email_hooks.hpp) → notification_sent. Each arrow is one transaction.
 #pragma once
 
 #include "handlers/conversation/update_context.hpp"
@@ -15,8 +15,8 @@
 
 namespace coursegate::telegram_bot {
 
-// Crash before the commit: the event is redelivered. Crash after it: the unlock is stored, and storing it again
-// changes nothing. So no inbox row is needed.
+// Subscribes to the events that cause notifications. Crash before the commit: the event is redelivered. Crash after it:
+// the handlers are idempotent, so they need no inbox row.
 void subscribe_notifications(events::subscriptions& subs, bot_context& ctx);
 
 // Creates notifications, collects their outcomes, and sends the emails. Safe on any number of instances: each row has

@@ -14,7 +14,7 @@ namespace {
 using texts::msg;
 
 constexpr std::size_t max_titles_in_chat = 3;
-constexpr std::size_t max_titles = 15; // in an email
+constexpr std::size_t max_titles_in_email = 15;
 
 // Titles are user input: removes line breaks, limits the length, and breaks anything that looks like a link,
 // because mail programs make links too.
@@ -48,7 +48,7 @@ std::string more_lessons_text(const texts::localizer& tr, std::size_t count)
         msg("… and {n} more lesson"), msg("… and {n} more lessons"), static_cast<std::int64_t>(count));
 }
 
-// The announced video that the notification plays. There must be one.
+// The announced video that the Watch button plays. `summary.videos` must not be empty.
 const unlocked_video& featured_video(const unlock_summary& summary)
 {
     const auto next = std::ranges::find_if(summary.videos,
@@ -146,17 +146,17 @@ email_text unlock_email(const bot_context& ctx, const texts::localizer& tr, cons
     out.subject = lines.front();
     for (std::size_t i = 1; i < lines.size(); ++i)
         out.text += lines[i] + ".\n";
-    for (std::int64_t listed_count = 0; const auto& video : summary.videos)
-        if (std::exchange(listed_count, video.course_id) != video.course_id)
+    for (std::int64_t previous_course_id = 0; const auto& video : summary.videos)
+        if (std::exchange(previous_course_id, video.course_id) != video.course_id)
             out.text +=
                 tr.text(msg("Course: {course}"), {{"course", sanitize_title(video.course_title, 100)}}) +
                 "\n";
     if (summary.videos.size() > 1)
-        for (std::size_t i = 0; i < std::min(summary.videos.size(), max_titles); ++i)
+        for (std::size_t i = 0; i < std::min(summary.videos.size(), max_titles_in_email); ++i)
             out.text += mail::link_paragraph(
                 sanitize_title(summary.videos[i].title, 100), ctx.site + summary.videos[i].path);
-    if (summary.videos.size() > max_titles)
-        out.text += more_lessons_text(tr, summary.videos.size() - max_titles) + "\n";
+    if (summary.videos.size() > max_titles_in_email)
+        out.text += more_lessons_text(tr, summary.videos.size() - max_titles_in_email) + "\n";
     out.text += mail::link_paragraph(tr.text(msg("Watch")),
         ctx.site + (summary.videos.empty() ? "/dashboard" : featured_video(summary).path));
     if (const auto label = older_video_label(tr, summary); !label.empty())
@@ -202,14 +202,14 @@ message notification_as_message(
     const bot_context& ctx, const texts::localizer& tr, const events::notification_requested& notification)
 {
     message out;
-    const bool is_finish = notification.deduplication_key.starts_with(completion_key_prefix);
-    out.html = (is_finish ? "🎉 <b>" : "🔔 <b>") +
+    const bool is_completion = notification.deduplication_key.starts_with(completion_key_prefix);
+    out.html = (is_completion ? "🎉 <b>" : "🔔 <b>") +
                escape_keeping_links(translate_with_values(tr, notification.heading, notification)) +
                "</b>\n\n" + escape_keeping_links(notification_body(tr, notification));
     if (notification.link && !ctx.site.empty()) {
         const auto label = translate_with_values(tr, *notification.button, notification);
-        out.rows.push_back({is_finish ? mini_app_button(ctx, *notification.link, label)
-                                      : site_page_button(ctx, *notification.link, label)});
+        out.rows.push_back({is_completion ? mini_app_button(ctx, *notification.link, label)
+                                          : site_page_button(ctx, *notification.link, label)});
     }
     return out;
 }

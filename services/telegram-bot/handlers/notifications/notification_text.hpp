@@ -45,7 +45,8 @@ struct expiring_course
     base::time_point closes_at{};
 };
 
-// The first ▶ plays `summary.next`. If that is not among the announced videos, the first of them gets a ▶ too.
+// The first button plays `summary.next`. If that is not one of the announced videos, a second button plays the first of
+// those.
 message unlock_message(const bot_context& ctx, const texts::localizer& tr, const unlock_summary& summary);
 
 struct email_text
@@ -58,7 +59,7 @@ email_text unlock_email(const bot_context& ctx, const texts::localizer& tr, cons
 message expiry_message(const bot_context& ctx, const texts::localizer& tr, const expiring_course& course);
 email_text expiry_email(const bot_context& ctx, const texts::localizer& tr, const expiring_course& course);
 
-// Course completion is a separate notification, sent once.
+// Congratulates a student on completing a course. Its deduplication key lets it go out only once.
 events::notification_requested completion_notification(
     const base::uuid& user_id, std::int64_t course_id, const std::string& title);
 

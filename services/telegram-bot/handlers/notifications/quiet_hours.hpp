@@ -20,12 +20,12 @@ struct quiet_hours
 // when the clocks change.
 std::optional<base::time_point> quiet_until(const quiet_hours& hours, base::time_point now);
 
-// The next quiet hours that begin after `now`, which must be outside quiet hours.
 struct quiet_time
 {
     base::time_point from{};
     base::time_point until{};
 };
+// The next quiet hours that begin after `now`, which must be outside quiet hours.
 quiet_time next_quiet_time(const quiet_hours& hours, base::time_point now);
 
 // The local time in that zone: "08:05".

@@ -11,7 +11,7 @@ namespace {
 using texts::msg;
 
 void notify_sign_in_link(
-    db::transaction& tx, const bot_context& ctx, const base::uuid& user_id, const std::string& event)
+    db::transaction& tx, const bot_context& ctx, const base::uuid& user_id, const std::string& message_id)
 {
     const auto recipient = load_subscriber(tx, user_id);
     std::vector<std::string> names;
@@ -26,7 +26,7 @@ void notify_sign_in_link(
     new_message outgoing;
     outgoing.bot = reachable_bots.front();
     outgoing.chat_id = recipient.telegram_id;
-    outgoing.key = "link_given/" + event;
+    outgoing.key = "link_given/" + message_id;
     outgoing.priority = message_priority::notification;
     outgoing.content.html =
         "🔑 " +

@@ -16,11 +16,12 @@
 namespace coursegate::telegram_bot {
 namespace {
 
+// The current state of the student's lessons and courses. Notifications describe this state, not that of the event.
 struct lesson_snapshot
 {
     lesson_unlock::lesson_status status = lesson_unlock::lesson_status::pending;
-    std::size_t position = 0; // in its course
-    bool is_pending = false;
+    std::size_t position = 0;  // in its course
+    bool is_unlocking = false; // the student has earned it, and Boomstream has not confirmed it yet
     bool is_unlocked_by_date = false;
     unlocked_video video;
 };
@@ -28,11 +29,14 @@ struct lesson_snapshot
 struct course_snapshot
 {
     std::string title;
-    std::string_view suppression_cause; // why the course gets no more notifications; empty: it gets them
+    // Why the student gets no more notifications about this course; empty if they do get them.
+    std::string_view suppression_reason;
     std::int64_t unlocked_count = 0;
-    bool has_pending = false;
-    bool is_on_site = false; // the student has followed a lesson link, or refreshed, in the last ten minutes
-    std::int64_t finished_by = 0; // the lesson that was passed last; 0: there is more to pass
+    bool has_unlocking_lesson = false;
+    // The student has followed a lesson link, or refreshed their progress, in the last ten minutes.
+    bool is_on_site = false;
+    // The lesson whose pass completed the course; 0 while the course is not completed.
+    std::int64_t completing_lesson_id = 0;
     courses::next_action next_video;
     std::map<std::int64_t, lesson_snapshot> lessons;
 };
@@ -56,7 +60,7 @@ bool is_unlocked_by_date(const courses::access_trail& trail)
            !(trail.progress && trail.progress->seen_at > date);
 }
 
-std::string_view suppression_reason(
+std::string_view find_suppression_reason(
     const courses::student_snapshot& snapshot, const courses::student_course& course)
 {
     if (course.closure)
@@ -75,84 +79,89 @@ course_snapshots snapshot_courses(const courses::student_snapshot& snapshot)
         auto& course = out[student_course.course.id];
         course.title = student_course.course.name();
         course.is_on_site = student_course.last_check.has_value();
-        course.suppression_cause = suppression_reason(snapshot, student_course);
+        course.suppression_reason = find_suppression_reason(snapshot, student_course);
         base::time_point last_pass{};
-        bool is_finished = true;
+        bool is_completed = true;
         courses::next_action_chooser chooser(student_course, snapshot.now);
         courses::for_each_lesson(snapshot, student_course, [&](const courses::visible_lesson& lesson) {
             chooser.add(lesson);
             course.unlocked_count += lesson.state == courses::display_state::open ? 1 : 0;
-            course.has_pending = course.has_pending || lesson.state == courses::display_state::unlocking;
+            course.has_unlocking_lesson =
+                course.has_unlocking_lesson || lesson.state == courses::display_state::unlocking;
             const auto id = lesson.trail.lesson.id;
             const bool is_passed = lesson.trail.progress && lesson.trail.progress->passed;
-            is_finished = is_finished && (is_passed || lesson.trail.lesson.gradable_steps == 0);
+            is_completed = is_completed && (is_passed || lesson.trail.lesson.gradable_steps == 0);
             if (is_passed && lesson.trail.progress->latest_passed_at.value_or(last_pass) >= last_pass) {
                 last_pass = lesson.trail.progress->latest_passed_at.value_or(last_pass);
-                course.finished_by = id;
+                course.completing_lesson_id = id;
             }
-            const auto in_courses = std::count_if(
+            const auto containing_course_count = std::count_if(
                 snapshot.courses.begin(), snapshot.courses.end(), [&](const courses::student_course& other) {
                     return other.syllabus->index_by_lesson.contains(id);
                 });
-            lesson_snapshot now;
-            now.status = lesson_status_of(lesson);
-            now.is_pending = lesson.state == courses::display_state::unlocking;
-            now.is_unlocked_by_date = is_unlocked_by_date(lesson.trail);
-            now.position = course.lessons.size();
-            now.video = {student_course.course.id, id, lesson.trail.lesson.name(),
-                "/lessons/" + std::to_string(id), course.title};
-            if (in_courses > 1) // the link must name the course
-                now.video.path += "?course=" + std::to_string(student_course.course.id);
-            course.lessons.emplace(id, std::move(now));
+            lesson_snapshot entry;
+            entry.status = lesson_status_of(lesson);
+            entry.is_unlocking = lesson.state == courses::display_state::unlocking;
+            entry.is_unlocked_by_date = is_unlocked_by_date(lesson.trail);
+            entry.position = course.lessons.size();
+            entry.video = {.course_id = student_course.course.id,
+                .lesson_id = id,
+                .title = lesson.trail.lesson.name(),
+                .path = "/lessons/" + std::to_string(id),
+                .course_title = course.title};
+            if (containing_course_count > 1) // the link must name the course
+                entry.video.path += "?course=" + std::to_string(student_course.course.id);
+            course.lessons.emplace(id, std::move(entry));
         });
         course.next_video = chooser.current_video();
-        if (!is_finished)
-            course.finished_by = 0;
+        if (!is_completed)
+            course.completing_lesson_id = 0;
     }
     return out;
 }
 
-void refresh_unlock_status(lesson_unlock& unlock, const course_snapshots& now)
+void refresh_unlock_status(lesson_unlock& unlock, const course_snapshots& courses_by_id)
 {
-    const auto course = now.find(unlock.course_id);
-    if (course == now.end()) {
+    const auto course = courses_by_id.find(unlock.course_id);
+    if (course == courses_by_id.end()) {
         unlock.status = lesson_unlock::lesson_status::pending;
         return;
     }
-    unlock.course_has_pending = course->second.has_pending;
+    unlock.course_has_unlocking_lesson = course->second.has_unlocking_lesson;
     const auto lesson = course->second.lessons.find(unlock.lesson_id);
     unlock.status = lesson == course->second.lessons.end() ? lesson_unlock::lesson_status::pending
                                                            : lesson->second.status;
 }
 
-unlock_summary summarize_unlocks(std::vector<lesson_unlock> unlocks, const course_snapshots& now)
+unlock_summary summarize_unlocks(std::vector<lesson_unlock> unlocks, const course_snapshots& courses_by_id)
 {
     const auto position_of = [&](const lesson_unlock& unlock) {
-        return std::pair(unlock.course_id, now.at(unlock.course_id).lessons.at(unlock.lesson_id).position);
+        return std::pair(
+            unlock.course_id, courses_by_id.at(unlock.course_id).lessons.at(unlock.lesson_id).position);
     };
     std::sort(unlocks.begin(), unlocks.end(),
         [&](const lesson_unlock& a, const lesson_unlock& b) { return position_of(a) < position_of(b); });
     unlock_summary out;
-    std::int64_t summarized_count = 0;
+    std::int64_t last_summarized_course_id = 0;
     for (const auto& unlock : unlocks) {
-        const auto& course = now.at(unlock.course_id);
+        const auto& course = courses_by_id.at(unlock.course_id);
         if (!unlock.is_backfill)
             out.videos.push_back(course.lessons.at(unlock.lesson_id).video);
-        else if (summarized_count != unlock.course_id) {
-            summarized_count = unlock.course_id;
+        else if (last_summarized_course_id != unlock.course_id) {
+            last_summarized_course_id = unlock.course_id;
             out.courses.push_back({course.title, course.unlocked_count});
         }
     }
     courses::next_action next;
     for (const auto& video : out.videos)
-        next = std::min(next, now.at(video.course_id).next_video, courses::comes_before);
+        next = std::min(next, courses_by_id.at(video.course_id).next_video, courses::comes_before);
     if (next.has_video())
-        out.next = now.at(next.course_id).lessons.at(next.lesson_id).video;
+        out.next = courses_by_id.at(next.course_id).lessons.at(next.lesson_id).video;
     return out;
 }
 
-// An author can unlock videos for anybody, manually, as a gift or to a guest. Drops the unlocks that the person must
-// not be notified of, and returns the token of the link that blocks a sender, if the notification needs that link.
+// An author can unlock videos for anybody (manually, as a gift or for a guest), so the sender limits apply. Drops the
+// unlocks that they forbid. Returns the token for the link "Block this sender", if the notification needs one.
 std::optional<base::uuid> filter_unsolicited(
     db::transaction& tx, const subscriber& recipient, std::vector<lesson_unlock>& unlocks)
 {
@@ -177,19 +186,20 @@ std::optional<base::uuid> filter_unsolicited(
 }
 
 void queue_unlock_notification(db::transaction& tx, const bot_context& ctx, const subscriber& recipient,
-    const std::string& bot, std::vector<lesson_unlock> unlocks, const course_snapshots& now)
+    const delivery_channel& channel, std::vector<lesson_unlock> unlocks,
+    const course_snapshots& courses_by_id)
 {
     const auto token = filter_unsolicited(tx, recipient, unlocks);
     if (unlocks.empty())
         return;
     const texts::localizer tr(ctx.texts, recipient.locale, recipient.now);
-    const auto summary = summarize_unlocks(unlocks, now);
+    const auto summary = summarize_unlocks(unlocks, courses_by_id);
     new_notification notification;
     notification.id = base::new_uuid();
-    notification.bot = bot;
+    notification.bot = channel.bot;
     notification.unlocks = unlocks;
     notification.is_bulk = std::ranges::all_of(unlocks, [&](const lesson_unlock& unlock) {
-        return now.at(unlock.course_id).lessons.at(unlock.lesson_id).is_unlocked_by_date;
+        return courses_by_id.at(unlock.course_id).lessons.at(unlock.lesson_id).is_unlocked_by_date;
     });
     auto by_telegram = unlock_message(ctx, tr, summary);
     auto by_mail = unlock_email(ctx, tr, summary);
@@ -200,12 +210,12 @@ void queue_unlock_notification(db::transaction& tx, const bot_context& ctx, cons
 
 constexpr std::chrono::minutes email_delay{3};
 
-// An email announces only videos that the student has not opened, so it waits while the student is on the site. Returns
-// whether any unlock waits.
-bool hold_back_email(db::transaction& tx, const subscriber& recipient, const course_snapshots& now,
-    std::map<std::string, std::vector<lesson_unlock>>& by_channel)
+// Drops the unlocks whose video the student has already opened, and delays the email while the student is on the site
+// and may still open the others. Returns whether any unlock was delayed.
+bool filter_email_unlocks(db::transaction& tx, const subscriber& recipient,
+    const course_snapshots& courses_by_id, std::map<delivery_channel, std::vector<lesson_unlock>>& by_channel)
 {
-    const auto by_email = by_channel.find(""); // no bot
+    const auto by_email = by_channel.find(delivery_channel::email());
     if (by_email == by_channel.end())
         return false;
     auto& unlocks = by_email->second;
@@ -213,12 +223,13 @@ bool hold_back_email(db::transaction& tx, const subscriber& recipient, const cou
         if (unlock.is_played)
             drop_unlock(tx, recipient.user_id, unlock, "the student has opened the video");
     std::erase_if(unlocks, [](const lesson_unlock& unlock) { return unlock.is_played; });
-    const auto waiting = std::erase_if(unlocks, [&](const lesson_unlock& unlock) {
-        return now.at(unlock.course_id).is_on_site && recipient.now < unlock.enqueued_at + email_delay;
+    const auto delayed_count = std::erase_if(unlocks, [&](const lesson_unlock& unlock) {
+        return courses_by_id.at(unlock.course_id).is_on_site &&
+               recipient.now < unlock.enqueued_at + email_delay;
     });
     if (unlocks.empty())
         by_channel.erase(by_email);
-    return waiting > 0;
+    return delayed_count > 0;
 }
 
 } // namespace
@@ -231,60 +242,65 @@ std::optional<base::uuid> notify_next_student(
     if (!recipient)
         return std::nullopt;
     claimed_user_id = recipient->user_id;
-    auto waiting = list_pending_unlocks(tx, recipient->user_id);
+    auto waiting = list_waiting_unlocks(tx, recipient->user_id);
     if (!recipient->has_account || recipient->has_muted(events::topics::lessons))
         for (const auto& unlock : std::exchange(waiting, {}))
             drop_unlock(tx, recipient->user_id, unlock,
                 recipient->has_account ? "topic is turned off" : "account not found");
     const auto quiet = quiet_hours_of(*recipient);
     const auto quiet_ends_at = quiet ? quiet_until(*quiet, recipient->now) : std::nullopt;
+    // The same claim also covers the notifications that other daemons have requested for this person.
     const bool has_deferred_requests =
         send_requested_notifications(tx, ctx, *recipient, has_mail, quiet_ends_at.has_value());
     if (waiting.empty() && !has_deferred_requests) {
-        schedule_subscriber(tx, recipient->user_id, std::nullopt, false, false);
+        schedule_subscriber(tx, recipient->user_id, {.due_at = std::nullopt});
         return claimed_user_id;
     }
     if (quiet_ends_at) {
         const bool is_urgent = std::any_of(
             waiting.begin(), waiting.end(), [](const lesson_unlock& unlock) { return !unlock.is_backfill; });
-        schedule_subscriber(tx, recipient->user_id, quiet_ends_at, is_urgent, false);
+        schedule_subscriber(tx, recipient->user_id, {.due_at = quiet_ends_at, .is_urgent = is_urgent});
         return claimed_user_id;
     }
 
-    const auto now = snapshot_courses(courses::read_student_snapshot(tx, recipient->user_id));
+    // The lessons may have changed since their events, so the plan is made from their current state.
+    const auto courses_by_id = snapshot_courses(courses::read_student_snapshot(tx, recipient->user_id));
     std::erase_if(waiting, [&](const lesson_unlock& unlock) {
-        const auto course = now.find(unlock.course_id);
-        const bool is_silent = course != now.end() && !course->second.suppression_cause.empty();
-        if (is_silent)
-            drop_unlock(tx, recipient->user_id, unlock, std::string(course->second.suppression_cause));
-        return is_silent;
+        const auto course = courses_by_id.find(unlock.course_id);
+        const bool is_suppressed =
+            course != courses_by_id.end() && !course->second.suppression_reason.empty();
+        if (is_suppressed)
+            drop_unlock(tx, recipient->user_id, unlock, std::string(course->second.suppression_reason));
+        return is_suppressed;
     });
     for (auto& unlock : waiting)
-        refresh_unlock_status(unlock, now);
+        refresh_unlock_status(unlock, courses_by_id);
     auto plan = plan_notifications(waiting, recipient->notified_at, recipient->now);
     for (const auto& [unlock, reason] : plan.drops)
         drop_unlock(tx, recipient->user_id, unlock, reason);
 
-    std::map<std::string, std::vector<lesson_unlock>> by_channel;
+    // Different bots may serve the student's courses. Each channel gets one notification.
+    std::map<delivery_channel, std::vector<lesson_unlock>> by_channel;
     if (!plan.to_notify.empty()) {
-        const channel_selector channels_of_student(tx, ctx, *recipient, has_mail);
+        const channel_selector selector(tx, ctx, *recipient, has_mail);
         for (const auto& unlock : plan.to_notify)
-            if (const auto channel =
-                    channels_of_student.channel_for(unlock.course_id, unlock.has_telegram_failed))
+            if (const auto channel = selector.channel_for(unlock.course_id, unlock.has_telegram_failed))
                 by_channel[*channel].push_back(unlock);
             else
                 drop_unlock(tx, recipient->user_id, unlock, "student is unreachable");
     }
-    if (hold_back_email(tx, *recipient, now, by_channel))
+    if (filter_email_unlocks(tx, *recipient, courses_by_id, by_channel))
         plan.next_check =
             std::min(plan.next_check.value_or(base::time_point::max()), recipient->now + email_delay);
-    for (const auto& [bot, unlocks] : by_channel)
-        queue_unlock_notification(tx, ctx, *recipient, bot, unlocks, now);
-    schedule_subscriber(tx, recipient->user_id, plan.next_check, plan.is_urgent, !by_channel.empty());
-    // Last, because this wakes the subscriber again.
+    for (const auto& [channel, unlocks] : by_channel)
+        queue_unlock_notification(tx, ctx, *recipient, channel, unlocks, courses_by_id);
+    schedule_subscriber(tx, recipient->user_id,
+        {.due_at = plan.next_check, .is_urgent = plan.is_urgent, .was_notified = !by_channel.empty()});
+    // Congratulate a student whose announced lesson has completed the course. This must follow schedule_subscriber(),
+    // which would otherwise overwrite the due time that the request sets.
     for (const auto& unlock : plan.to_notify)
-        if (const auto& course = now.at(unlock.course_id);
-            !unlock.is_backfill && course.finished_by == unlock.lesson_id)
+        if (const auto& course = courses_by_id.at(unlock.course_id);
+            !unlock.is_backfill && course.completing_lesson_id == unlock.lesson_id)
             save_notification_request(
                 tx, completion_notification(recipient->user_id, unlock.course_id, course.title));
     return claimed_user_id;
@@ -295,13 +311,13 @@ void notify_if_course_completed(db::transaction& tx, std::int64_t course_id, std
     const auto user_id = find_user_if_completed(tx, course_id, stepik_user_id);
     if (!user_id)
         return;
-    const auto now = snapshot_courses(courses::read_student_snapshot(tx, *user_id));
-    const auto found = now.find(course_id);
-    if (found == now.end())
+    const auto courses_by_id = snapshot_courses(courses::read_student_snapshot(tx, *user_id));
+    const auto found = courses_by_id.find(course_id);
+    if (found == courses_by_id.end())
         return;
     const auto& course = found->second;
-    if (course.suppression_cause.empty() && course.unlocked_count > 0 && course.finished_by != 0 &&
-        !course.lessons.at(course.finished_by).is_pending)
+    if (course.suppression_reason.empty() && course.unlocked_count > 0 && course.completing_lesson_id != 0 &&
+        !course.lessons.at(course.completing_lesson_id).is_unlocking)
         save_notification_request(tx, completion_notification(*user_id, course_id, course.title));
 }
 

@@ -5,16 +5,15 @@
 
 namespace coursegate::telegram_bot {
 
-// Notifies the most urgent student who is due and returns their id; nullopt if no student is due. `claimed_user_id` is set as
-// soon as the student is known, so that the caller can postpone a student whose notification fails. Everything happens
-// in this transaction: a crash before the commit changes nothing, and after it the messages and emails are rows that
-// any instance sends.
+// Claims the most urgent student who is due, queues their notifications, and returns their id; nullopt if nobody is
+// due. `claimed_user_id` is set right after the claim, so that the caller can postpone that student if this function
+// throws. A crash before the commit changes nothing; after it, any instance sends the queued messages and emails.
 std::optional<base::uuid> notify_next_student(
     db::transaction& tx, const bot_context& ctx, bool has_mail, std::optional<base::uuid>& claimed_user_id);
 
-// After a pass: if the course is finished and the student has videos in it, requests the completion notification.
-// Where the last pass is unlocking a video, notify_next_student does that after the video's notification. A repeat
-// changes nothing.
+// Call after a pass. Requests the completion notification if the student has completed the course and has videos in it.
+// If the last lesson's video is still being unlocked, notify_next_student() requests it later, after announcing that
+// video. Idempotent.
 void notify_if_course_completed(db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id);
 
 } // namespace coursegate::telegram_bot

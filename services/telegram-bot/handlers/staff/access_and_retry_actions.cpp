@@ -168,13 +168,13 @@ async::task<message> redrive_queue(
 async::task<response> prompt_unlock_reason(
     bot_context& ctx, const update_context& update, const callback_args& args)
 {
-    co_return co_await prompt_access_reason(ctx, update, args, true);
+    co_return co_await prompt_access_reason(ctx, update, args, /*is_unlock=*/true);
 }
 
 async::task<response> prompt_lock_reason(
     bot_context& ctx, const update_context& update, const callback_args& args)
 {
-    co_return co_await prompt_access_reason(ctx, update, args, false);
+    co_return co_await prompt_access_reason(ctx, update, args, /*is_unlock=*/false);
 }
 
 // A crash before the gateway was asked leaves the prompt open and the update unhandled: it is handled again. A crash
@@ -210,7 +210,7 @@ async::task<response> submit_staff_request(bot_context& ctx, const update_contex
     co_return out;
 }
 
-// Crashes as above. The button of a prompt that has ended leads to the first screen.
+// Safe to repeat, like submit_staff_request(). If the prompt has ended, the button leads to the first screen.
 async::task<response> use_default_student_text(
     bot_context& ctx, const update_context& update, const callback_args& args)
 {

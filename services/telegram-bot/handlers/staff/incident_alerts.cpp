@@ -31,10 +31,11 @@ std::string title_of(const faults::fault& problem)
     return problem.course_id ? problem.course_title : installation;
 }
 
-// `now` must be the problems of this transaction, and the incident must still be broken. Then its problem is in `now`.
-const faults::fault& find_incident_problem(const incident& incident, const std::vector<faults::fault>& now)
+// `problems` must have been read in this transaction, and the incident must still be open. Then its problem is there.
+const faults::fault& find_incident_problem(
+    const incident& incident, const std::vector<faults::fault>& problems)
 {
-    return *std::find_if(now.begin(), now.end(), [&](const auto& f) {
+    return *std::find_if(problems.begin(), problems.end(), [&](const auto& f) {
         return f.course_id.value_or(0) == incident.course_id && f.kind->name == incident.kind;
     });
 }
@@ -55,7 +56,7 @@ std::optional<std::int64_t> course_to_notify(const faults::fault& problem)
     return faults::is_visible_to(*problem.kind, "author") ? problem.course_id.value_or(0) : 0;
 }
 
-// Sends an email to the readers without Telegram. It says what the alert on the site says.
+// Sends an email to the staff without Telegram. It says what the alert on the site says.
 void notify_by_email(
     db::transaction& tx, const bot_context& ctx, const incident& incident, const faults::fault& problem)
 {
@@ -66,7 +67,7 @@ void notify_by_email(
         if (!problem.impact().text.empty())
             facts.insert(facts.begin(), problem.impact());
         auto headline = translate(tr, problem.headline());
-        if (headline.ends_with('.')) // it is the subject
+        if (headline.ends_with('.')) // the headline is the subject of the email
             headline.pop_back();
         events::notification_requested notification(events::sender::school(), recipient.user_id,
             "incident/" + std::to_string(incident.incident_id), msg("“{course}”: {problem}"),
@@ -136,16 +137,16 @@ std::vector<staff_chat> deduplicate_chats(
     return out;
 }
 
-// A person hears of a key once, however many courses hold it. Announcing an incident again reaches only those who have
-// not heard of it.
+// Several courses may share one broken provider key; each person is alerted to it only once. Announcing an incident
+// again reaches only those who have not been alerted yet.
 void announce_incident(db::transaction& tx, bot_context& ctx, const incident& announced,
-    const std::vector<faults::fault>& now, std::vector<new_message>& out)
+    const std::vector<faults::fault>& problems, std::vector<new_message>& out)
 {
-    const auto& problem = find_incident_problem(announced, now);
+    const auto& problem = find_incident_problem(announced, problems);
     std::vector<incident> same_cause; // with `announced`
     for (const auto& other : list_reported_incidents(tx, announced.kind))
         if (other.incident_id == announced.incident_id ||
-            problem.has_same_key(find_incident_problem(other, now)))
+            problem.has_same_key(find_incident_problem(other, problems)))
             same_cause.push_back(other);
     notify_by_email(tx, ctx, same_cause.front(), problem);
     std::set<std::int64_t> notified_chats;
@@ -167,44 +168,46 @@ void announce_incident(db::transaction& tx, bot_context& ctx, const incident& an
 
 void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
 {
-    const auto now = faults::read_by_course(tx, faults::everybody);
-    sync_incidents(tx, now);
+    const auto problems = faults::read_by_course(tx, faults::everybody);
+    sync_incidents(tx, problems);
     std::vector<new_message> messages;
-    for (const auto& i : claim_new_incidents(tx))
-        announce_incident(tx, ctx, i, now, messages);
-    for (const auto& i : claim_changed_incidents(tx)) {
-        for (const auto& chat : chats_of_incident(tx, i.incident_id)) {
+    for (const auto& current : claim_new_incidents(tx))
+        announce_incident(tx, ctx, current, problems, messages);
+    for (const auto& current : claim_changed_incidents(tx)) {
+        for (const auto& chat : chats_of_incident(tx, current.incident_id)) {
             const texts::localizer localizer(ctx.texts, chat.locale);
-            auto change =
-                message_for_chat(chat, incident_message_key(i, chat) + "/" + std::to_string(i.report_count),
-                    incident_message(ctx, localizer, i, find_incident_problem(i, now)));
-            change.edited_message_key = incident_message_key(i, chat);
+            auto change = message_for_chat(chat,
+                incident_message_key(current, chat) + "/" + std::to_string(current.report_count),
+                incident_message(ctx, localizer, current, find_incident_problem(current, problems)));
+            change.edited_message_key = incident_message_key(current, chat);
             messages.push_back(std::move(change));
         }
-        announce_incident(tx, ctx, i, now, messages); // It may have become one that the author can fix.
+        announce_incident(tx, ctx, current, problems, messages); // the author may now be able to fix it
     }
     std::vector<std::pair<staff_chat, incident>> resolved_chats;
     const auto resolved = claim_resolved_incidents(tx);
-    for (const auto& i : resolved)
-        for (const auto& chat : chats_of_incident(tx, i.incident_id)) {
+    for (const auto& current : resolved)
+        for (const auto& chat : chats_of_incident(tx, current.incident_id)) {
             const texts::localizer localizer(ctx.texts, chat.locale);
             const auto title =
-                i.course_id == 0
+                current.course_id == 0
                     ? installation
-                    : site::find_course_title(site::course_titles(tx, std::vector{i.course_id}), i.course_id);
-            messages.push_back(message_for_chat(
-                chat, incident_message_key(i, chat) + "/end", resolved_message(localizer, i, title)));
-            resolved_chats.emplace_back(chat, i);
+                    : site::find_course_title(
+                          site::course_titles(tx, std::vector{current.course_id}), current.course_id);
+            messages.push_back(message_for_chat(chat, incident_message_key(current, chat) + "/end",
+                resolved_message(localizer, current, title)));
+            resolved_chats.emplace_back(chat, current);
         }
-    // A course that has kept the old key may have had no alert of its own.
-    for (const auto& i : resolved)
-        if (faults::is_key_problem(i.kind))
-            for (const auto& remaining : list_reported_incidents(tx, i.kind))
-                announce_incident(tx, ctx, remaining, now, messages);
+    // When one course has replaced a broken key, the courses that still use it may have had no alert of their own.
+    for (const auto& current : resolved)
+        if (faults::is_key_problem(current.kind))
+            for (const auto& remaining : list_reported_incidents(tx, current.kind))
+                announce_incident(tx, ctx, remaining, problems, messages);
     if (!messages.empty())
         enqueue_messages(tx, messages);
-    for (const auto& [c, i] : resolved_chats)
-        set_reply_target(tx, c.bot, incident_message_key(i, c) + "/end", incident_message_key(i, c));
+    for (const auto& [c, current] : resolved_chats)
+        set_reply_target(
+            tx, c.bot, incident_message_key(current, c) + "/end", incident_message_key(current, c));
 }
 
 } // namespace

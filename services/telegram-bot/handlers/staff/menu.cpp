@@ -28,7 +28,7 @@ async::task<response> send_problems_message(
 {
     auto out = co_await show_problems(ctx, update, args);
     for (auto& reply : out.replies)
-        reply.edits = 0;
+        reply.edited_message_id = 0;
     co_return out;
 }
 

@@ -65,15 +65,17 @@ async::task<response> send_support_reply(bot_context& ctx, const update_context&
 // --- Helpers ---
 
 // The admin area is for staff, in a private chat. Returns the rejection for other people, for staff who must first
-// enable the commands on the site, and for members of a team without the permission `required_right`; nullopt if the caller
-// may enter.
+// enable the commands on the site, and for members of a team without the permission `required_right`; nullopt if the
+// caller may enter.
 std::optional<message> check_staff_access(
     const bot_context& ctx, const update_context& update, site::right required_right);
-// The courses where a member holds `required_right` count as own. The gateway authorises each call to it again.
+// The person's rights, in which a team member's courses count if they hold `required_right` there. The gateway checks
+// each call again.
 site::staff_rights staff_permissions(
     const update_context& update, site::right required_right = site::right::students);
 
-// What waits for a reason: "do" in the prompt's data. Each has the name of the screen that asks.
+// The action that waits for a reason, stored as "do" in the prompt's data. Each is named like the screen that asks for
+// the reason, so that the screen's permission can be checked again.
 enum class staff_action
 {
     open,  // unlock a lesson

@@ -97,7 +97,7 @@ std::string grant_status_text(const texts::localizer& localizer, const lesson_gr
         return "✅ " + localizer.text(msg("Unlocked in Boomstream {when}."),
                            {{"when", format_optional_time(grant.confirmed_at)}});
     case courses::grant_state::revoked:
-        return access_change_text(localizer, false, grant.revoked_by, grant.revoke_reason);
+        return access_change_text(localizer, /*is_unlocked=*/false, grant.revoked_by, grant.revoke_reason);
     case courses::grant_state::failed:
         return "⚠️ " +
                escape_truncated(
@@ -157,9 +157,8 @@ async::task<response> show_found_students(bot_context& ctx, const update_context
     const auto& tr = update.tr;
     staff_api gateway(ctx.gateway, update.account->user_id);
     // A Telegram name is stored without its @.
-    const auto callback_suffix = update.update.text.substr(update.update.text.starts_with('@') ? 1 : 0);
-    const auto matches =
-        co_await gateway.find_students(truncate_text(callback_suffix, 100), max_search_results);
+    const auto search_text = update.update.text.substr(update.update.text.starts_with('@') ? 1 : 0);
+    const auto matches = co_await gateway.find_students(truncate_text(search_text, 100), max_search_results);
     if (!matches) {
         response out(gateway_error_message(tr, matches.error_code));
         clear_prompt(out, update);

@@ -9,7 +9,7 @@ namespace {
 
 using texts::msg;
 
-// As many of the newest messages as fit into one of Telegram.
+// The conversation's newest messages, as many as fit into half of a Telegram message.
 std::string conversation_html(const update_context& update, const nlohmann::json& question)
 {
     std::string out;

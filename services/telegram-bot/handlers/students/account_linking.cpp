@@ -180,8 +180,8 @@ std::string merge_consequences(const update_context& update, const std::vector<s
     return out;
 }
 
-// Someone else entered the phone number or sent the link, and may be luring the user into an account that they
-// control.
+// Asks for confirmation, because somebody else may have entered the phone number or sent the link, in order to lure the
+// user into an account that they control.
 message confirm_account_message(const update_context& update, const link_result& result, proof_kind by)
 {
     message reply{update.tr.text(result.offered.size() == 1
@@ -296,10 +296,11 @@ async::task<response> link_with_proof(
         const auto account = find_student_by_telegram(tx, update.update.from.id);
         if (!account)
             return reply;
-        if (result.lesson_id != 0 &&
-            !ctx.site.empty()) // its page waits for a course that is still being read
-            reply.rows.insert(reply.rows.begin(), std::vector{play_button(ctx, 0, result.lesson_id, false,
-                                                      "▶️ " + update.tr.text(msg("Watch")))});
+        // The lesson's course may still be syncing from Stepik; the lesson's page waits for that.
+        if (result.lesson_id != 0 && !ctx.site.empty())
+            reply.rows.insert(
+                reply.rows.begin(), std::vector{play_button(ctx, /*course_id=*/0, result.lesson_id,
+                                        /*names_course=*/false, "▶️ " + update.tr.text(msg("Watch")))});
         else if (result.status == link_status::linked)
             add_first_step(tx, ctx, update.bot, update.tr, account->user_id, reply);
         add_join_buttons(tx, update.tr, account->user_id, std::nullopt, reply);

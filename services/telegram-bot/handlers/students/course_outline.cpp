@@ -85,7 +85,7 @@ outline build_outline(const texts::localizer& localizer, const courses::student_
     outline out;
     out.course_id = course.course.id;
     out.title = course.course.name();
-    out.end = courses::access_expiry_text(localizer, course);
+    out.expiry_text = courses::access_expiry_text(localizer, course);
     out.stepik_benefit = courses::stepik_benefit_text(localizer, course);
     out.certificate = courses::make_certificate_view(localizer, course.certificate);
     courses::for_each_lesson(snapshot, course, [&](const courses::visible_lesson& lesson) {

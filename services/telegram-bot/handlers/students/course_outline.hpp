@@ -61,7 +61,7 @@ struct outline
 {
     std::int64_t course_id = 0;
     std::string title;
-    std::string end; // as courses::access_expiry_text says it
+    std::string expiry_text; // as courses::access_expiry_text says it
     courses::progress_count progress;
     std::string stepik_benefit; // as courses::stepik_benefit_text says it
     std::vector<outlined_module> modules;

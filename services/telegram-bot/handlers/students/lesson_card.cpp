@@ -190,47 +190,47 @@ async::task<response> show_lesson_by_id(
     bot_context& ctx, const update_context& update, std::int64_t lesson_id)
 {
     auto visible = co_await find_visible_courses(ctx, update);
-    const auto find_card = [&] {
+    const auto find_cards = [&] {
         std::vector<lesson_card> out;
         for (const auto* c : visible.courses_of(update.bot))
             if (auto card = build_lesson_card(update.tr, visible.view, *c, lesson_id))
                 out.push_back(std::move(*card));
         return out;
     };
-    auto card = find_card();
+    auto cards = find_cards();
     const bool was_in_course = std::ranges::any_of(visible.courses_of(update.bot),
         [&](const auto* course) { return course->syllabus->index_by_lesson.contains(lesson_id); });
-    if (card.empty() && visible.is_own) { // not in the student's courses: try the public courses
+    if (cards.empty() && visible.is_own) { // not in the student's courses: try the public courses
         visible.view = co_await load_public_courses(ctx.db);
         visible.is_own = false;
-        card = find_card();
+        cards = find_cards();
     }
-    if (card.empty() && !visible.student.stepik_user_id && visible.student.unchecked_courses.empty()) {
-        message sign_in; // the course may be one that is not named to visitors
+    if (cards.empty() && !visible.student.stepik_user_id && visible.student.unchecked_courses.empty()) {
+        message sign_in; // the course may not be listed publicly
         add_no_progress_hint(sign_in, update, visible.student, 0, lesson_id);
         co_return response(std::move(sign_in));
     }
-    if (card.empty() && visible.no_courses_explanation)
+    if (cards.empty() && visible.no_courses_explanation)
         co_return response(main_menu(ctx, update, visible));
-    if (card.empty() && was_in_course)
+    if (cards.empty() && was_in_course)
         co_return response(lesson_removed_message(update, home_button(update)));
     message out;
-    if (card.empty()) {
+    if (cards.empty()) {
         out.html = translate_html(update.tr,
             msg("This lesson is not in any of your courses. Enroll in its course on Stepik, and make sure that the same Stepik account is linked here."));
         out.rows.push_back({home_button(update)});
         co_return response(std::move(out));
     }
-    if (card.size() == 1) {
-        out = lesson_card_message(ctx, update, visible, card.front());
+    if (cards.size() == 1) {
+        out = lesson_card_message(ctx, update, visible, cards.front());
         for (const auto add_buttons : ctx.hooks.on_lesson_card)
-            co_await add_buttons(ctx, update, card.front(), out);
+            co_await add_buttons(ctx, update, cards.front(), out);
         co_return response(std::move(out));
     }
-    out.html = bold_title_html(card.front().lesson.title) + "\n" +
+    out.html = bold_title_html(cards.front().lesson.title) + "\n" +
                translate_html(
                    update.tr, msg("This lesson is in several of your courses. Select a course to continue."));
-    for (const auto& c : card)
+    for (const auto& c : cards)
         out.rows.push_back(
             {callback_button(c.course_title, make_callback_data("lesson", {c.course_id, lesson_id}))});
     co_return response(std::move(out));

@@ -77,7 +77,7 @@ std::string course_progress_text(const update_context& update, const outline& ou
 {
     return "\n" + escape_html(outline.progress.summary(update.tr)) +
            (outline.stepik_benefit.empty() ? "" : "\n" + escape_html(outline.stepik_benefit)) +
-           (outline.end.empty() ? "" : "\n⏳ " + escape_html(outline.end));
+           (outline.expiry_text.empty() ? "" : "\n⏳ " + escape_html(outline.expiry_text));
 }
 
 // The course, how far the student is in it, and what comes next.
@@ -113,7 +113,7 @@ std::vector<button> refresh_button_row(const update_context& update, const outli
 message home_message(const bot_context& ctx, const update_context& update, const visible_courses& visible,
     const outline& outline, const std::string& greeting)
 {
-    auto out = course_header(ctx, update, visible, outline, greeting, true);
+    auto out = course_header(ctx, update, visible, outline, greeting, /*shows_next=*/true);
     out.rows.push_back({callback_button(
         "📂 " + update.tr.text(msg("All modules")), make_callback_data("back", {outline.course_id, 1}))});
     if (visible.can_refresh_progress())
@@ -129,7 +129,7 @@ message modules_message(const bot_context& ctx, const update_context& update, co
     const bool has_home = visible.is_own && !has_other_courses;
     if (has_home && (page == 0 || outline.modules.empty()))
         return home_message(ctx, update, visible, outline, greeting);
-    auto out = course_header(ctx, update, visible, outline, greeting, !has_home);
+    auto out = course_header(ctx, update, visible, outline, greeting, /*shows_next=*/!has_home);
     const auto next = find_next_step(update.tr, visible.view, {&course});
     std::vector<button_rows> modules;
     for (const auto& m : outline.modules)
@@ -177,10 +177,10 @@ message menu_page(const bot_context& ctx, const update_context& update, const vi
     std::int64_t page, const std::string& hello)
 {
     const auto bot_courses = visible.courses_of(update.bot);
-    const auto now = now_and_next_message(ctx, update, visible.home_items);
-    const auto greeting = hello + (now.html.empty() && visible.no_courses_explanation
+    const auto highlights = now_and_next_message(ctx, update, visible.home_items);
+    const auto greeting = hello + (highlights.html.empty() && visible.no_courses_explanation
                                           ? escape_html(visible.no_courses_explanation->sentence) + "\n\n"
-                                          : now.html);
+                                          : highlights.html);
     message out;
     if (bot_courses.empty() && !update.account) {
         out.html = translate_html(update.tr, msg("Link your account to see your lessons and videos here."));
@@ -192,7 +192,8 @@ message menu_page(const bot_context& ctx, const update_context& update, const vi
         out = bot_courses.size() == 1
                   ? modules_message(ctx, update, visible, *bot_courses.front(), 0, greeting)
                   : courses_message(ctx, update, visible, bot_courses, page, greeting);
-    if (visible.no_courses_explanation && now.html.empty()) // a ticket holder may never have heard of Stepik
+    if (visible.no_courses_explanation &&
+        highlights.html.empty()) // a ticket holder may never have heard of Stepik
         out.rows.insert(out.rows.begin(),
             std::vector{visible.no_courses_explanation->link == courses::connect_stepik_path
                             ? connect_stepik_button(update)
@@ -200,10 +201,11 @@ message menu_page(const bot_context& ctx, const update_context& update, const vi
     else if (visible.must_connect && !ctx.site.empty())
         out.rows.push_back({connect_stepik_button(update)});
     // As on the site, only what is urgent comes before the lesson.
-    const bool is_lesson_first = !now.rows.empty() &&
+    const bool is_lesson_first = !highlights.rows.empty() &&
                                  !courses::now_and_next(update.tr, visible.home_items).front().is_urgent &&
                                  find_next_step(update.tr, visible.view, bot_courses).action.is_studying();
-    out.rows.insert(out.rows.begin() + (is_lesson_first ? 1 : 0), now.rows.begin(), now.rows.end());
+    out.rows.insert(
+        out.rows.begin() + (is_lesson_first ? 1 : 0), highlights.rows.begin(), highlights.rows.end());
     add_tabs(out, ctx, update, "home");
     return out;
 }
@@ -264,9 +266,9 @@ message main_menu(const bot_context& ctx, const update_context& update, const vi
 
 async::task<response> show_courses(bot_context& ctx, const update_context& update)
 {
-    const auto s = co_await find_visible_courses(ctx, update);
-    auto menu = menu_page(ctx, update, s, callback_args(update.update.data).number_at(1), {});
-    co_await add_offers(ctx, update, s, menu);
+    const auto visible = co_await find_visible_courses(ctx, update);
+    auto menu = menu_page(ctx, update, visible, callback_args(update.update.data).number_at(1), {});
+    co_await add_offers(ctx, update, visible, menu);
     co_return response::edit_or_send(update, std::move(menu));
 }
 

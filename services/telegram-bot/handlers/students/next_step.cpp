@@ -74,7 +74,7 @@ void add_first_step(db::transaction& tx, const bot_context& ctx, const bot& app,
     const base::uuid& user_id, message& out)
 {
     visible_courses visible;
-    visible.view = courses::read_student_snapshot(tx, user_id, true);
+    visible.view = courses::read_student_snapshot(tx, user_id, /*with_home_items=*/true);
     message step;
     add_next_step(step, ctx, tr, find_next_step(tr, visible.view, visible.courses_of(app)));
     if (visible.view.courses.empty() && visible.view.home_items.empty() && !ctx.site.empty()) {

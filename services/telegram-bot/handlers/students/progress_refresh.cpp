@@ -46,7 +46,7 @@ public:
 
     message build_message()
     {
-        // A course that the student turns out not to have is not worth a word.
+        // Courses in which the student turns out not to be enrolled are left out.
         const sync_request* unanswered = nullptr;
         for (const auto& check : status_message_.checks) {
             if (std::ranges::any_of(view_.courses,
@@ -195,7 +195,7 @@ void report_sync_result(
     out.content = sync_report(localizer, view, status_message).build_message();
     // Don't replace a menu that the student is reading: if they have moved on, the response is a new message.
     if (!has_navigated_away(tx, status_message)) {
-        out.edits = status_message.message_id;
+        out.edited_message_id = status_message.message_id;
         out.edited_message_key = status_message.message_id == 0 ? status_message.key : "";
     }
     // One key per response that arrives; the last message reports all responses.

@@ -11,7 +11,7 @@ namespace coursegate::telegram_bot {
 // site)
 async::task<response> handle_start(bot_context& ctx, const update_context& update);
 async::task<response> show_help(bot_context& ctx, const update_context& update);
-// To a photo, a voice message, …
+// Answers a photo, a voice message and the like.
 async::task<response> handle_non_text_message(bot_context& ctx, const update_context& update);
 
 // tabs.cpp: commands and buttons that are named after the tabs; Home is show_courses()
@@ -35,8 +35,7 @@ async::task<response> show_module(bot_context& ctx, const update_context& update
 // lesson_card.cpp: "lesson_<course>_<lesson>"
 async::task<response> show_lesson(bot_context& ctx, const update_context& update);
 
-// lesson_lists.cpp
-// Any text; else the help.
+// Handles any other text. Without a match, it offers to send the text to support.
 async::task<response> search_lessons(bot_context& ctx, const update_context& update);
 // What is unlocked; also button "my_<page>".
 async::task<response> show_my_videos(bot_context& ctx, const update_context& update);
@@ -58,19 +57,18 @@ async::task<response> send_sign_in_link(bot_context& ctx, const update_context& 
 // No more notifications here; also button "stop_…".
 async::task<response> disable_notifications(bot_context& ctx, const update_context& update);
 
-// account_linking.cpp: links a Telegram account to an account here
-// To an unlinked user; also buttons "link_…".
+// Shows an unlinked user the ways to link; also handles the buttons "link_…".
 async::task<response> show_link_options(bot_context& ctx, const update_context& update);
 async::task<response> link_by_token(bot_context& ctx, const update_context& update); // "/start link_<token>"
 // Somebody shared their own number.
 async::task<response> link_by_phone(bot_context& ctx, const update_context& update);
 // Prompts "link.…".
 async::task<response> handle_linking_input(bot_context& ctx, const update_context& update);
-// To a group: proofs and orders belong in a private chat.
+// The reply in a group to anything that belongs in a private chat, such as account linking and orders.
 response private_chat_only_reply(const update_context& update);
 
-// support.cpp: keeps the text that was just written, and adds a button that sends it to support. That prompt waits for no
-// further text.
+// support.cpp: keeps the text that was just written, and adds a button that sends it to support. That prompt waits for
+// no further text.
 inline constexpr std::string_view draft_step = "draft";
 response offer_to_send(const update_context& update, response reply);
 

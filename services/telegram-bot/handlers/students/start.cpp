@@ -55,8 +55,8 @@ void shorten_menu(message& menu, const update_context& update, std::size_t max_b
     menu.rows.push_back({callback_button("☰ " + update.tr.text(msg("Menu")), "home")});
 }
 
-// Shows what there is to watch and to buy. A school that offers nothing to unlinked users has only its students, so
-// there the bot explains itself and offers to link the account.
+// Shows the free lessons and the products. If the school offers none, the visitor is probably one of its students, so
+// the bot explains itself and offers to link the account.
 async::task<response> welcome_new_user(bot_context& ctx, const update_context& update)
 {
     link_options options;
@@ -65,8 +65,8 @@ async::task<response> welcome_new_user(bot_context& ctx, const update_context& u
             ctx.gateway, update.update.from, update.bot.username, 0, update.idempotency_key());
     if (options.has_return_link)
         co_return link_options_reply(update, options);
-    const auto s = co_await find_visible_courses(ctx, update);
-    auto offers = co_await offers_message(ctx, update, s);
+    const auto visible = co_await find_visible_courses(ctx, update);
+    auto offers = co_await offers_message(ctx, update, visible);
     if (!offers.rows.empty()) {
         offers.html = greeting(update) + offers.html;
         if (std::ranges::count(ctx.tabs, std::string_view("catalog"), &site::student_tab::name) > 0)

@@ -25,13 +25,13 @@ struct course_offer
 {
     std::int64_t course_id = 0;
     std::string title;
-    std::int64_t free_id = 0; // its first free lesson; 0: none
+    std::int64_t free_lesson_id = 0; // its first free lesson; 0: none
     std::string free_title;
     std::vector<offered_product> products;
 };
 
 course_offer build_course_offer(
-    const visible_courses& visible, const courses::student_course& course, const storefront& window)
+    const visible_courses& visible, const courses::student_course& course, const storefront& catalog)
 {
     course_offer out;
     out.course_id = course.course.id;
@@ -40,12 +40,12 @@ course_offer build_course_offer(
         const auto matches = [&](const free_lesson& f) {
             return f.course_id == course.course.id && f.lesson_id == lesson.trail.lesson.id;
         };
-        if (out.free_id != 0 || std::ranges::none_of(window.free_lessons, matches))
+        if (out.free_lesson_id != 0 || std::ranges::none_of(catalog.free_lessons, matches))
             return;
-        out.free_id = lesson.trail.lesson.id;
+        out.free_lesson_id = lesson.trail.lesson.id;
         out.free_title = lesson.trail.lesson.name();
     });
-    for (const auto& p : window.products)
+    for (const auto& p : catalog.products)
         if (p.course_id == course.course.id)
             out.products.push_back(p);
     return out;
@@ -56,12 +56,13 @@ void add_course_offer(message& out, const bot_context& ctx, const update_context
     const course_offer& offer, bool is_only_offer)
 {
     out.html += (out.html.empty() ? "📚 " : "\n\n📚 ") + bold_title_html(offer.title);
-    if (offer.free_id != 0) {
+    if (offer.free_lesson_id != 0) {
         out.html += "\n" + translate_html(update.tr, msg("Free to watch: “{lesson}”"),
                                {{"lesson", truncate_text(offer.free_title, 60)}});
         const auto label =
             is_only_offer ? update.tr.text(msg("Watch a free lesson")) : truncate_text(offer.free_title, 40);
-        const auto path = "/free/" + std::to_string(offer.course_id) + "/" + std::to_string(offer.free_id);
+        const auto path =
+            "/free/" + std::to_string(offer.course_id) + "/" + std::to_string(offer.free_lesson_id);
         out.rows.push_back({mini_app_button(ctx, path, "▶️ " + label, update.update.is_group)});
     }
     for (std::size_t i = 0; i < std::min(offer.products.size(), max_offered_products); ++i) {
@@ -80,7 +81,7 @@ async::task<message> offers_message(
     message out;
     if (visible.is_own)
         co_return out;
-    storefront window;
+    storefront catalog;
     const auto query = [&](db::transaction& tx) {
         storefront shop{{}, read_free_lessons(tx)};
         if (ctx.hooks.list_products != nullptr)
@@ -88,13 +89,13 @@ async::task<message> offers_message(
         return shop;
     };
     if (!ctx.site.empty())
-        window = co_await ctx.db.snapshot(query);
+        catalog = co_await ctx.db.snapshot(query);
     std::vector<course_offer> offers;
     for (const auto* c : visible.courses_of(update.bot))
         if (only_course == 0 || c->course.id == only_course)
-            offers.push_back(build_course_offer(visible, *c, window));
+            offers.push_back(build_course_offer(visible, *c, catalog));
     std::stable_partition(offers.begin(), offers.end(),
-        [](const course_offer& o) { return o.free_id != 0 || !o.products.empty(); });
+        [](const course_offer& o) { return o.free_lesson_id != 0 || !o.products.empty(); });
     for (std::size_t i = 0; i < std::min(offers.size(), max_offered_courses); ++i)
         add_course_offer(out, ctx, update, offers[i], offers.size() == 1);
     co_return out;

@@ -87,9 +87,9 @@ async::task<response> send_draft(bot_context& ctx, const update_context& update,
 
 async::task<void> add_help_buttons(bot_context& ctx, const update_context& update, message& help_message)
 {
-    const auto s = co_await find_visible_courses(ctx, update);
+    const auto visible = co_await find_visible_courses(ctx, update);
     std::vector<std::int64_t> ids;
-    for (const auto* c : s.courses_of(update.bot))
+    for (const auto* c : visible.courses_of(update.bot))
         ids.push_back(c->course.id);
     const auto entries = co_await ctx.db.read_once(
         [&](db::transaction& tx) { return list_faq_entries(tx, ids, max_faq_buttons + 1); });
@@ -139,8 +139,8 @@ async::task<response> prompt_support_question(bot_context& ctx, const update_con
             prompt_data["lesson_id"] = lesson_id;
     }
     else if (args.string_at(1) != "school") {
-        const auto s = co_await find_visible_courses(ctx, update);
-        const auto bot_courses = s.courses_of(update.bot);
+        const auto visible = co_await find_visible_courses(ctx, update);
+        const auto bot_courses = visible.courses_of(update.bot);
         if (bot_courses.size() > 1)
             co_return prompt_question_course(update, bot_courses);
         if (!bot_courses.empty())

@@ -45,7 +45,8 @@ async::task<visible_courses> find_visible_courses(
         if (ctx.view_batch != nullptr)
             out.view = co_await ctx.view_batch->load(update.account->user_id);
         else
-            out.view = co_await courses::load_student_snapshot(ctx.db, update.account->user_id, true);
+            out.view = co_await courses::load_student_snapshot(
+                ctx.db, update.account->user_id, /*with_home_items=*/true);
         out.home_items = items_served_by(update.bot, std::move(out.view.home_items));
         out.is_own = true;
         out.must_connect = std::ranges::any_of(out.view.student.courses_to_connect,

@@ -15,8 +15,8 @@ create or replace view v_broadcast_recipients as
         b.broadcast_id
     from broadcast_recipients r join broadcasts b using (broadcast_id);
 
--- The first lesson that the person has begun and not passed, or else the first that is not passed. Lessons that are not open
--- on Stepik or wait for review are skipped.
+-- The first lesson that the person has begun and not passed, or else the first that is not passed. Lessons that are not
+-- open on Stepik or wait for review are skipped.
 create or replace function next_lesson_of(person uuid, course bigint) returns table (lesson_id bigint, title text)
 language sql stable as $$
     with lessons as not materialized (
@@ -44,8 +44,8 @@ create or replace function has_rights(person uuid, required text[]) returns bool
         where not exists (select from accounts.v_staff_permissions p where p.user_id = person
             and (p.course_id is null or p.course_id::text = split_part(one, ':', 1)) and split_part(one, ':', 2) = any (p.can_edit))) $$;
 
--- Whether the person has paid for something in the course, asked for something such as a ticket, or accepted a gift. In
--- plpgsql, so that only the rows that need it pay for it.
+-- Whether the person has paid for something in the course, asked for something such as a ticket, or accepted a gift. It
+-- is in plpgsql so that the planner does not inline it, and it runs only for the rows that need it.
 create or replace function has_accepted_course(person uuid, courses bigint[]) returns boolean
 language plpgsql stable set plan_cache_mode = force_generic_plan as $$
 begin
@@ -65,8 +65,9 @@ create or replace function bounced_users() returns table (user_id uuid) language
 -- person's entries the course visited last counts. `bot`: the first of `bots` that the person talks to, '' for email,
 -- null if unreachable. Telegram is for people who are enrolled or have accepted the course: of others the staff know
 -- only the email, and a count must not reveal more. `is_stranger`: one of those others, or the person has not signed in
--- to an account that an author made. Marketing consent counts for the seller who received it, or, if it was given in the
--- profile, in the person's own courses. What everybody needs is joined; the subqueries run only for those who need them.
+-- to an account that an author made. Marketing consent counts for the seller who received it, or, if it was given in
+-- the profile, in the person's own courses. What everybody needs is joined; the subqueries run only for those who need
+-- them.
 create or replace function delivery_routes(people uuid[], their_courses bigint[], courses bigint[], writer uuid, is_offer boolean,
     bots text[], has_mail boolean)
 returns table (user_id uuid, course_id bigint, last_viewed timestamptz, chat_id bigint, bot text, is_stranger boolean)
@@ -110,7 +111,8 @@ returns table (bot text) language sql stable as $$
 -- The recipients that a message would reach now; the count before sending and the list of recipients both come from
 -- here. `outcome` is null for people who get the message. The daily limit counts for all courses of these courses'
 -- authors together. An automated message skips users already notified for the trigger, and those who have not been on
--- Stepik for 30 days. After a wait these days count anew, unless they had run out before it.
+-- Stepik for 30 days. If the student
+-- had to wait (v_student_waits), the 30 days start again after the wait, unless they had run out before it.
 create or replace function resolve_recipients(people uuid[], their_courses bigint[], courses bigint[], kind text, writer uuid,
     is_offer boolean, is_automatic boolean, bots text[], has_mail boolean, strangers_a_day integer)
 returns table (user_id uuid, course_id bigint, occasion text, was_notified boolean, chat_id bigint, bot text, is_stranger boolean, outcome text)

@@ -18,9 +18,9 @@ create or replace view v_gift_lists as
         l.read_at
     from gift_lists l;
 
--- waiting → asked → done, refused, or unknown → done, not_completed. After a 429 or a call that was not sent, asked →
--- waiting. not_completed → done happens only if Telegram pays later than it promises. `stars` of a done call is what was
--- paid.
+-- waiting → requested → done, refused, or unknown → done, not_completed. After a 429 or a call that was not sent,
+-- requested → waiting. not_completed → done happens only if Telegram pays later than it promises. `stars` of a done
+-- call is what was paid.
 create or replace view v_gift_calls as
     select purchase_id, bot, gift_id, stars, state, reason, detail, queued_at, requested_at, settled_at from gift_calls;
 

@@ -9,8 +9,8 @@ create or replace view v_channels as
 -- The new author of a course could post in its channels and sell them, although they belong to somebody else.
 create or replace view v_transfer_obstacles as select course_id, 'channels' as reason from v_channels;
 
--- Users with course access now, a row for each reason. Leaving on Stepik takes away neither videos nor the channel. A
--- revoke ends the course once staff have closed a lesson and no other is open.
+-- Users with course access now, a row for each reason. Leaving the course on Stepik takes away neither videos nor the
+-- channel. A student loses the course once staff have locked a lesson manually and no other lesson is unlocked.
 create or replace function users_with_course_access(course bigint) returns table (user_id uuid, until timestamptz)
 language sql stable as $$
     select h.user_id, h.until
@@ -23,7 +23,8 @@ language sql stable as $$
                 and not exists (select from access.v_lesson_decision o where o.user_id = d.user_id and o.course_id = course and o.open))
 $$;
 
--- A day more: a show may overrun, and its guests want the recording and the last answers.
+-- Attendees keep the channel for a day after the show, because it may overrun, and they want the recording and the last
+-- answers.
 create or replace function show_channel_expiry(ends_at timestamptz) returns timestamptz language sql stable
 return ends_at + interval '24 hours';
 
@@ -39,7 +40,7 @@ $$;
 
 -- Users with channel access now, a row for each reason. PostgreSQL plans the function as a part of the query, so a
 -- condition on channel_id or user_id makes it cheap. The bot's rights and a public name change nothing here.
---   why: product, course, show or staff; source: the id of the order, the course or the show
+--   access_reason: product, course, show or staff; source: the id of the order, the course or the show
 --   until: when the reason ends by itself; null: never
 create or replace function channel_rights() returns table (channel_id uuid, user_id uuid, access_reason text, source text, until timestamptz)
 language sql stable as $$
@@ -128,7 +129,8 @@ begin
     if sold <> '{}' then
         return 'choose';
     end if;
-    -- Anybody can add the bot. Strangers' chats displace only each other.
+    -- Anybody can add the bot to a chat. At most 1,000 such chats of non-staff are kept, so they cannot displace the
+    -- staff's.
     delete from telegram.channels where channel_id in (select channel_id from telegram.channels o
         where course_id is null and not exists (select from accounts.v_students s where s.telegram_id = o.added_by
             and s.user_id in (select user_id from accounts.v_staff_permissions))

@@ -48,7 +48,7 @@ begin
     access_loss_cause := coalesce(access_loss_cause, 'revoked');
 end $$;
 
--- A loss without a record must last, so that a view which is empty for a moment removes nobody.
+-- An unconfirmed loss of access must last 20 seconds, so that a view which is empty for a moment removes nobody.
 create or replace function is_due_for_removal(m channel_members) returns boolean language sql stable as $$
     select m.status = 'inside' and m.is_managed and m.access_loss_cause is not null
         and (m.is_confirmed_loss or (not m.is_held and m.lost_at < now() - interval '20 seconds'))
@@ -70,7 +70,8 @@ begin
     on conflict (user_id, channel_id) do update set access_reason = excluded.access_reason, source = excluded.source, until = excluded.until;
 end $$;
 
--- Records who has gained or lost the channel, and holds back losses that look like a mistake.
+-- Records who has gained or lost access. Unconfirmed losses are held for the author's approval if the course is not
+-- connected, or if they affect half of the managed members (at least 10, and always from 100).
 create or replace function reconcile_members(c channels) returns void language plpgsql as $$
 declare
     unsure integer;
@@ -100,8 +101,8 @@ begin
     end if;
 end $$;
 
--- Makes due the members for whom there is a call. A bot can't list a channel's members, so each sweep also asks for a
--- few: people who have the channel and were never seen, and members whose last check is a day old.
+-- Makes due the members who need a call to Telegram. A bot can't list a channel's members, so each sweep also checks a
+-- few people: those who have access and were never seen, and members whose last check is a day old.
 create or replace function plan_member_calls(c channels) returns void language plpgsql as $$
 begin
     update telegram.channel_members m set due_at = now()
@@ -159,7 +160,8 @@ end $$;
 -- until it is removed.
 create or replace function purge_members() returns void language plpgsql as $$
 begin
-    -- A sweep changes the same rows in another order. It locks its row of channel_invite_links, which serializes the two.
+    -- A sweep changes the same rows in another order. It locks its row of channel_invite_links, which serializes the
+    -- two.
     perform from telegram.channel_invite_links order by channel_id for no key update;
     update telegram.channel_members m set user_id = j.merged_into from accounts.v_merged_accounts j where j.user_id = m.user_id;
     delete from telegram.channel_entitlements h using accounts.v_closed_accounts e where e.user_id = h.user_id;
@@ -214,8 +216,8 @@ begin
     return m;
 end $$;
 
--- What comes next for the member: a method of Telegram's, 'notify_removed', 'notify_waiting', or null. Each call about a member
--- is stored as an intent before it is made. handlers/members/membership_worker.hpp says what a crash does.
+-- What comes next for the member: a method of Telegram's, 'notify_removed', 'notify_waiting', or null. Each call about
+-- a member is stored as an intent before it is made. handlers/members/membership_worker.hpp says what a crash does.
 create or replace function next_member_step(m channel_members, c channels) returns text language sql stable as $$
     select case
         when m.status_stale_since is not null then 'getChatMember'
@@ -224,7 +226,7 @@ create or replace function next_member_step(m channel_members, c channels) retur
         -- The request of a banned person waits in Telegram, where the channel's administrators can approve it.
         when m.requested_at is not null and m.has_access then
             case when not telegram.is_banned_in_other_account(m) then 'approveChatJoinRequest' end
-        -- A request by another link, to a channel that is not on sale, is the author's own business.
+        -- A request by another link, to a channel that is not on sale, is left to the author.
         when m.requested_at is not null and coalesce(m.notified_at < m.requested_at - interval '1 hour', true) and c.course_id is not null
             and (m.joined_by_invite_link or telegram.product_of_channel(c.channel_id) is not null) then 'notify_waiting'
         -- A ban would replace the author's own, or hit a new administrator, so a fresh check comes first.

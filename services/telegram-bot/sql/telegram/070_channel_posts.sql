@@ -27,12 +27,12 @@ create or replace function release_send_quota(p channel_posts, pause interval) r
     update post_rate_limits set recent_call_times = array_remove(recent_call_times, p.sent_at) where channel_id = p.channel_id;
 $$;
 
--- The next message id at which a post without a response may be; 0: the post is not in the chat; null: unknown. Ids of
--- a chat count up, and deleted messages leave gaps. The search begins behind the bot's previous post, or 20 ids before
--- its next one, and ends after a gap of 20 ids. Such a gap proves the chat's end only if the bot has posted there
--- within the hour: over days, people and timers delete more. In a basic group a gap proves nothing: its ids are shared
--- with the bot's other chats. Two calls in flight may overtake each other, so the order of `sent_at` does not identify
--- the previous post.
+-- A post whose sendMessage got no response is searched for by forwarding the chat's messages one by one. Returns the
+-- next message id to try; 0: the post is not in the chat; null: that cannot be determined. A chat's ids count up, and
+-- deleted messages leave gaps. The search begins after the bot's previous post, or 20 ids before its next one, and ends
+-- after a gap of 20 ids. Such a gap proves the chat's end only if the bot has posted there within the hour, because
+-- over days more messages get deleted. In a basic group a gap proves nothing: its ids are shared with the bot's other
+-- chats. Two calls in flight may overtake each other, so the order of `sent_at` does not identify the previous post.
 create or replace function next_searched_id(p channel_posts) returns bigint language sql stable as $$
     with known as (select message_id, sent_at from channel_posts where chat_id = p.chat_id and message_id is not null),
     ends as (
@@ -68,7 +68,8 @@ begin
         parameters := p.body || jsonb_build_object('chat_id', c.chat_id);
     elsif p.state = 'sending' then
         next_id := next_searched_id(p);
-        -- A call that Telegram has broken off may still be carried out, so the chat is searched again three minutes later.
+        -- A call that Telegram has broken off may still be carried out, so the chat is searched again three minutes
+        -- later.
         if next_id = 0 and p.is_interrupted then
             update channel_posts set is_interrupted = false, last_searched_message_id = null, unrelated_message_count = 0, method = null,
                 due_at = sent_at + interval '3 minutes'
@@ -83,7 +84,8 @@ begin
         parameters := jsonb_build_object('chat_id', c.added_by, 'from_chat_id', p.chat_id, 'message_id', next_id,
             'disable_notification', true);
     else
-        -- An edit can carry any title. In a channel that has left its course, a post can only be withdrawn.
+        -- An edit could put any text into the channel, so in a channel that has left its course a post can only be
+        -- withdrawn.
         outcome := case when (c.course_id is null or c.unapproved_admin_rights is not null) and not p.is_withdrawn then 'sent' end;
         method := case when p.is_withdrawn and not p.is_undeletable then 'deleteMessage' else 'editMessageText' end;
         parameters := jsonb_build_object('chat_id', p.chat_id, 'message_id', p.message_id)

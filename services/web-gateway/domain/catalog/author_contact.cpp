@@ -15,12 +15,12 @@ namespace {
 
 constexpr std::size_t max_contact_length = 300;
 
-// Removes the prefix `beginning`, in any letter case; false if the text does not start with it.
-bool consume_prefix(std::string_view& text, std::string_view beginning)
+// Removes `prefix`, in any letter case; false if the text does not start with it.
+bool consume_prefix(std::string_view& text, std::string_view prefix)
 {
-    if (base::to_lower(text.substr(0, beginning.size())) != beginning)
+    if (base::to_lower(text.substr(0, prefix.size())) != prefix)
         return false;
-    text.remove_prefix(beginning.size());
+    text.remove_prefix(prefix.size());
     return true;
 }
 
@@ -56,8 +56,8 @@ std::string validate_contact(std::string_view text, const std::string& field)
         return {};
     if (consume_prefix(rest, "mailto:"))
         return validate_email(rest, field);
-    const bool is_plain = consume_prefix(rest, "http://");
-    const bool has_scheme = is_plain || consume_prefix(rest, "https://");
+    const bool is_http = consume_prefix(rest, "http://");
+    const bool has_scheme = is_http || consume_prefix(rest, "https://");
     auto at_telegram = rest;
     if (consume_prefix(at_telegram, "t.me/") || consume_prefix(at_telegram, "telegram.me/")) {
         if (at_telegram.ends_with('/'))
@@ -71,7 +71,7 @@ std::string validate_contact(std::string_view text, const std::string& field)
     if (has_scheme || (rest.find('@') == rest.npos && is_contact_url(rest))) {
         if (!is_contact_url(rest))
             throw invalid_contact();
-        return (is_plain ? "http://" : "https://") + std::string(rest);
+        return (is_http ? "http://" : "https://") + std::string(rest);
     }
     if (rest.front() == '@' && is_telegram_name(rest.substr(1))) // a bare word may be a stranger's username
         return std::string(rest);

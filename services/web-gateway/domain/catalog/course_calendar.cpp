@@ -9,7 +9,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// The modules or lessons that the change dates, in the order of the course.
+// The modules or lessons whose date the change sets or removes, in the order of the course.
 std::vector<std::int64_t> ids_to_date(const std::vector<lesson>& structure, const calendar_change& change)
 {
     const bool is_lesson = change.scope == rule_scope::lesson;
@@ -37,7 +37,8 @@ void erase_date(course_calendar& dates, rule_scope scope, std::int64_t scope_id)
         dates, [&](const unlock_date_entry& d) { return d.scope == scope && d.scope_id == scope_id; });
 }
 
-// Moves `first` to `target`, and the other dates by as many calendar days and by as much within their day.
+// Moves `first` to `target`, and shifts every other date by the same number of calendar days and the same change in the
+// time of day.
 course_calendar shift_dates(course_calendar dates, const unlock_date_entry& first, base::time_point target)
 {
     const auto target_time = site::to_time_input(target, first.time_zone).local;

@@ -40,8 +40,9 @@ const unlock_date_entry* find_unlock_date(
 std::optional<unlock_date_entry> first_module_date(
     const course_calendar& dates, const std::vector<lesson>& structure);
 
-// The scope `course` dates all modules, from the first, and lessons keep their own dates. But without `every_days` it
-// moves an existing calendar as a whole, so that first_module_date() becomes the given date. Throws `request_error`:
+// Applies the change. For the scope `course` it sets the date of every module, beginning with the first, and lessons
+// keep their own dates. The exception is a course that already has module dates, changed without `every_days`: all
+// dates then shift together, so that first_module_date() becomes the given date. Throws `request_error`:
 // module_not_found or lesson_not_found (scope_id), invalid_value (every_days).
 course_calendar change_calendar(
     course_calendar dates, const std::vector<lesson>& structure, const calendar_change& change);

@@ -40,8 +40,8 @@ bool is_matched(const lesson_matches& matches, const lesson& copied)
     return std::ranges::any_of(matches, [&](const auto& match) { return match.second.id == copied.id; });
 }
 
-// Adds each renamed lesson that has kept its place in its module. That is too weak a reason to give it a video, but
-// enough to make it wait as its original does.
+// Adds each renamed lesson that has kept its place in its module. Such a match is too uncertain to copy a video, but
+// good enough to copy an unlock date.
 lesson_matches with_renamed_lessons(lesson_matches matches, const std::vector<lesson>& original,
     const std::vector<lesson>& copy, const module_origins& origins)
 {
@@ -105,7 +105,7 @@ std::vector<access_rule> copied_rules(const std::vector<access_rule>& rules,
     for (const auto& l : original)
         if (const auto match = matches.find(l.id); match != matches.end()) {
             auto in_original = l;
-            // Added or removed tasks are no reason for one.
+            // Compare with the copy's number of tasks, so that added or removed tasks alone do not create a rule.
             in_original.gradable_steps = match->second.gradable_steps;
             const auto wanted = rule_for(in_original, rules);
             const auto inherited = rule_for(match->second, out);

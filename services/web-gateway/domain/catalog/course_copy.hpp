@@ -21,7 +21,7 @@ std::vector<access_rule> copied_rules(const std::vector<access_rule>& rules,
     std::int64_t copy_id);
 
 // The dates of the copy, `shift_days` calendar days after those of the original. Renamed modules and lessons keep their
-// dates, and a new module waits as long as the one before it, because a video that unlocks too early stays unlocked.
+// dates, and a new module gets the date of the one before it, because a video that unlocks too early stays unlocked.
 course_calendar copied_dates(const course_calendar& dates, const std::vector<lesson>& original,
     const std::vector<lesson>& copy, const lesson_matches& matches, int shift_days);
 

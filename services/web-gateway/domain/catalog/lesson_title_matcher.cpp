@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::string_view digits = "0123456789";
 
-// The words that may precede a lesson's number, in the form of input::folded.
+// The words that may precede a lesson's number, as input::fold_for_comparison() returns them.
 constexpr std::array<std::string_view, 14> number_prefixes{"урок", "лекция", "лекція", "занятие", "заняття",
     "тема", "видео", "відео", "lesson", "lecture", "unit", "video", "№", "#"};
 
@@ -45,7 +45,7 @@ stripped_title strip_leading_number(std::string_view title)
     const auto number = rest.substr(0, end);
     rest.remove_prefix(end);
     const auto separator_length = std::min(rest.find_first_not_of(" ):-"), rest.size());
-    // Not "3d".
+    // The number must be set off from the title: the "3" of "3d" is not a lesson's number.
     const bool is_separated = separator_length > 0 || number.ends_with('.') || number.ends_with('_');
     is_clear_ordinal = is_clear_ordinal || number.find_first_not_of(digits) != number.npos ||
                        rest.substr(0, separator_length).find_first_not_of(' ') != rest.npos;
@@ -71,7 +71,7 @@ lesson_titles::lesson_titles(const std::vector<lesson>& structure)
             continue;
         const auto title = input::fold_for_comparison(lesson.title);
         const auto parts = strip_leading_number(title);
-        total_[input::fold_without_punctuation(title)].insert(lesson.id);
+        full_titles_[input::fold_without_punctuation(title)].insert(lesson.id);
         unnumbered_[input::fold_without_punctuation(parts.unnumbered)].insert(lesson.id);
         digitless_[input::fold_without_punctuation(parts.digitless)].insert(lesson.id);
     }
@@ -83,8 +83,9 @@ std::set<std::int64_t> lesson_titles::find_by_title(std::string_view title) cons
     for (const auto candidate : {std::string_view(folded), strip_extension(folded)}) {
         const auto parts = strip_leading_number(candidate);
         // A number that may be a part of the title is left out on one side only: "3 errors" is not "5 errors".
-        for (auto found : {find_in_index(total_, candidate), find_in_index(unnumbered_, parts.unnumbered),
-                 find_in_index(unnumbered_, parts.digitless), find_in_index(digitless_, parts.unnumbered)})
+        for (auto found :
+            {find_in_index(full_titles_, candidate), find_in_index(unnumbered_, parts.unnumbered),
+                find_in_index(unnumbered_, parts.digitless), find_in_index(digitless_, parts.unnumbered)})
             if (!found.empty())
                 return found;
     }

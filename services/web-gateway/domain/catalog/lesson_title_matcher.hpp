@@ -26,7 +26,7 @@ public:
 private:
     using index = std::map<std::string, std::set<std::int64_t>>;
 
-    index total_;
+    index full_titles_;
     index unnumbered_; // titles without a leading number that is clearly an ordinal
     index digitless_;  // titles without any leading number, even that of "3 errors"
 };

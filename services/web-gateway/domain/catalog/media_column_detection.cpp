@@ -76,7 +76,7 @@ bool is_part_number(const std::string& cell)
     return cell.empty() || input::parse_integer(cell).value.has_value();
 }
 
-// How many rows have a cell of that kind.
+// Counts the rows whose cell in `column` satisfies `matches`.
 template <class Kind>
 std::size_t count_matching_cells(const input::table& table, std::size_t column, const Kind& matches)
 {
@@ -97,7 +97,7 @@ std::size_t column_count(const input::table& table)
 std::optional<std::size_t> find_heading_row(const input::table& table)
 {
     std::optional<std::size_t> out;
-    std::size_t limit = 0;
+    std::size_t best_count = 0;
     for (std::size_t i = 0; i < table.rows.size(); ++i) {
         std::size_t known_columns = 0;
         std::set<column> all;
@@ -111,9 +111,9 @@ std::optional<std::size_t> find_heading_row(const input::table& table)
         }
         const bool has_lesson = all.contains(column::lesson) || all.contains(column::title);
         const bool has_video = all.contains(column::code) || all.contains(column::part);
-        if (has_lesson && has_video && known_columns > limit) {
+        if (has_lesson && has_video && known_columns > best_count) {
             out = i;
-            limit = known_columns;
+            best_count = known_columns;
         }
     }
     return out;
@@ -137,7 +137,7 @@ std::optional<media_columns> columns_from_heading(const input::table& table)
     std::map<column, std::vector<std::size_t>> indexes_by_kind;
     for (std::size_t i = 0; i < cells.size(); ++i) {
         const auto kind = column_for_heading(cells[i]);
-        // "Part 1", "Part 2"
+        // A column headed "Part 1" or "Part 2" may hold videos instead of part numbers.
         indexes_by_kind[kind == column::part && has_videos(i) ? column::code : kind].push_back(i);
     }
     out.lessons = indexes_by_kind[column::lesson];
@@ -205,26 +205,26 @@ media_columns detect_columns(
         return std::move(*named);
 
     const auto width = column_count(table);
-    if (auto turned = detect_code_first_layout(table, width, is_lesson))
-        return std::move(*turned);
+    if (auto code_first = detect_code_first_layout(table, width, is_lesson))
+        return std::move(*code_first);
     media_columns out;
     // Take the first column with many codes: a subscription's code may look like a video's, and so may a
     // word.
     std::vector<std::size_t> codes;
     for (std::size_t i = 1; i < width; ++i)
         codes.push_back(count_matching_cells(table, i, is_video_code));
-    const auto many = codes.empty() ? 0 : *std::max_element(codes.begin(), codes.end());
+    const auto most_codes = codes.empty() ? 0 : *std::max_element(codes.begin(), codes.end());
     const auto first = std::find_if(
-        codes.begin(), codes.end(), [&](std::size_t count) { return count > 0 && 2 * count >= many; });
+        codes.begin(), codes.end(), [&](std::size_t count) { return count > 0 && 2 * count >= most_codes; });
     const auto code = first != codes.end() ? static_cast<std::size_t>(first - codes.begin()) + 1
                       : width > 2          ? 2
                                            : 1;
     std::size_t lesson = 0;
-    std::size_t limit = 0;
+    std::size_t best_count = 0;
     for (std::size_t i = 0; i < code; ++i)
-        if (const auto known = count_matching_cells(table, i, is_lesson); known > limit) {
+        if (const auto known = count_matching_cells(table, i, is_lesson); known > best_count) {
             lesson = i;
-            limit = known;
+            best_count = known;
         }
     out.lessons = {lesson};
     if (lesson + 1 < code && count_matching_cells(table, lesson + 1, is_part_number) * 2 > table.rows.size())

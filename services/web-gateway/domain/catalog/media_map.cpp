@@ -30,11 +30,11 @@ std::string describe_subscription(const subscription_use& use)
 }
 
 media_row_plan rejected_row(
-    error_kind kind, std::string_view sentence, std::string message, std::string field)
+    error_kind kind, std::string_view error_slug, std::string message, std::string field)
 {
     media_row_plan out;
     out.outcome = media_outcome::refused;
-    out.reason.emplace(kind, sentence, std::move(message), std::move(field));
+    out.reason.emplace(kind, error_slug, std::move(message), std::move(field));
     return out;
 }
 
@@ -42,16 +42,16 @@ void collect_changes(const std::map<lesson_part_key, media_part>& before,
     const std::map<lesson_part_key, media_part>& after, media_plan& plan)
 {
     std::set<std::int64_t> changed;
-    for (const auto& [p, video] : before) {
-        const auto now = after.find(p);
-        if (now != after.end() && now->second == video)
+    for (const auto& [key, video] : before) {
+        const auto kept = after.find(key);
+        if (kept != after.end() && kept->second == video)
             continue;
         plan.to_remove.push_back(video);
         changed.insert(video.lesson_id);
     }
-    for (const auto& [p, video] : after) {
-        const auto then = before.find(p);
-        if (then != before.end() && then->second == video)
+    for (const auto& [key, video] : after) {
+        const auto former = before.find(key);
+        if (former != before.end() && former->second == video)
             continue;
         plan.to_write.push_back(video);
         changed.insert(video.lesson_id);
@@ -119,7 +119,8 @@ media_plan plan_media_changes(const media_catalog& media, const std::vector<medi
         const lesson_part_key key{row.lesson_id, row.part};
         const auto lesson_it = lessons.find(row.lesson_id);
         const auto current = before.find(key);
-        // A whole map also repeats the existing rows, so a lesson that is gone may keep its videos.
+        // A table of the whole course repeats the existing rows. An unchanged row is accepted even if its lesson was
+        // removed on Stepik.
         if (whole_course && current != before.end() && current->second == row && !after.contains(key) &&
             !part_by_video.contains(row.boom_media) &&
             (lesson_it == lessons.end() || lesson_it->second->is_removed))
@@ -202,11 +203,11 @@ std::vector<subscription_use> subscriptions_exposed_by(const media_catalog& medi
     std::set<lesson_part_key> removed;
     for (const auto& m : plan.to_remove)
         removed.emplace(m.lesson_id, m.part);
-    auto then = media;
-    std::erase_if(then.existing,
+    auto changed_media = media;
+    std::erase_if(changed_media.existing,
         [&](const media_part& video) { return removed.contains({video.lesson_id, video.part}); });
-    then.existing.insert(then.existing.end(), plan.to_write.begin(), plan.to_write.end());
-    auto out = subscription_uses(then);
+    changed_media.existing.insert(changed_media.existing.end(), plan.to_write.begin(), plan.to_write.end());
+    auto out = subscription_uses(changed_media);
     std::erase_if(
         out, [&](const subscription_use& usage) { return usage.exposed_lesson_count <= before[usage.code]; });
     return out;
@@ -220,7 +221,8 @@ media_part with_history(const media_catalog& media, media_part row)
             continue;
         row.previous_videos = old.previous_videos;
         row.former_lesson_ids = old.former_lesson_ids;
-        // A video that does not play is no substitute for its replacement.
+        // Students keep the replaced video until the new one is ready, so it is remembered unless it does not play
+        // itself.
         if (old.boom_media != row.boom_media && !prevents_playback(old.status))
             row.previous_videos.insert(
                 old.was_ready ? row.previous_videos.begin() : row.previous_videos.end(), old.boom_media);

@@ -45,7 +45,7 @@ struct media_plan
     std::optional<std::size_t> first_refused() const;
 };
 
-// What a plan is made against.
+// The current videos, lessons and subscriptions of a course, against which a change is planned.
 struct media_catalog
 {
     std::vector<media_part> existing;                              // of the whole course

@@ -229,19 +229,19 @@ std::vector<media_part> parse_row_videos(const input::table_row& row, const medi
         if (std::any_of(
                 out.begin(), out.end(), [&](const auto& o) { return o.boom_media == entry.boom_media; }))
             continue; // the row has both the video's URL and its code
-        std::string_view invalid_code_text =
+        std::string_view field_error_text =
             msg("A subscription code can have up to 64 letters, digits, hyphens and underscores.");
         try {
             if (const auto& code = video.subscription ? row.cell(*video.subscription) : std::string();
                 !code.empty())
                 entry.subscription_code = validate_subscription_code(code, "subscription_code");
-            invalid_code_text = msg("The title must be one line of up to 200 characters.");
+            field_error_text = msg("The title must be one line of up to 200 characters.");
             if (video.title)
                 entry.title =
                     validate_line(parse_video_title(row, columns, *video.title, separator), "title", 200);
         }
         catch (const request_error&) {
-            throw media_row_error{make_message(invalid_code_text)};
+            throw media_row_error{make_message(field_error_text)};
         }
         existing.fill_missing_fields(entry, video);
         last = std::max(last, part++);
@@ -283,8 +283,8 @@ media_table read_media_table(std::string_view text, const media_catalog& media)
             for (auto& m : parse_row_videos(row, columns, lessons, existing, table.separator, parts))
                 add(row.line, std::move(m), {});
         }
-        catch (media_row_error& wrong) {
-            add(row.line, {}, std::move(wrong.message));
+        catch (media_row_error& row_error) {
+            add(row.line, {}, std::move(row_error.message));
         }
     }
     if (out.rows.empty())

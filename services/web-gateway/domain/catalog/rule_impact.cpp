@@ -8,11 +8,11 @@ std::vector<std::int64_t> newly_unlocked_lessons(const courses::course& course,
     const std::vector<unlock_conditions>& before, const std::vector<unlock_conditions>& after,
     const student_status& student, base::time_point now)
 {
-    const auto is = evaluate_access(course, before, student, now);
+    const auto under_old_rules = evaluate_access(course, before, student, now);
     const auto would_be = evaluate_access(course, after, student, now);
     std::vector<std::int64_t> out;
     for (std::size_t i = 0; i < after.size(); ++i)
-        if (would_be[i].open && !is[i].open)
+        if (would_be[i].open && !under_old_rules[i].open)
             out.push_back(after[i].lesson_id);
     return out;
 }
@@ -42,13 +42,15 @@ std::vector<std::optional<base::time_point>> former_rule_times(const std::vector
         out.emplace_back();
         if (lesson.is_removed)
             continue;
-        const auto is = rule_for(lesson, before);
+        const auto under_old_rules = rule_for(lesson, before);
         const auto would_be = rule_for(lesson, after);
-        const bool changes = is.rule != would_be.rule || is.days != would_be.days;
-        const auto time = is.scope ? saved.find({*is.scope, is.scope_id}) : saved.end();
+        const bool changes = under_old_rules.rule != would_be.rule || under_old_rules.days != would_be.days;
+        const auto time = under_old_rules.scope
+                              ? saved.find({*under_old_rules.scope, under_old_rules.scope_id})
+                              : saved.end();
         if (changes && time != saved.end())
             former = time->second;
-        else if (changes || is.rule != rule_kind::with_previous)
+        else if (changes || under_old_rules.rule != rule_kind::with_previous)
             former.reset();
         out.back() = former;
     }
@@ -62,7 +64,8 @@ std::vector<std::int64_t> lessons_unlocked_only_by(const courses::course& course
     if (std::ranges::all_of(
             student.lessons, [](const lesson_status& lesson) { return lesson.unlocks.empty(); }))
         return {};
-    // Leaving, a closure and the end of access would hide what the rules say, and each can be reversed.
+    // Evaluate the rules alone. Leaving the course, a closure and expired access lock everything, but can be reversed,
+    // so they are ignored here.
     auto running = course;
     running.access_until.reset();
     auto newcomer = student;

@@ -13,13 +13,13 @@
 
 namespace coursegate::web_gateway {
 
-// The lessons that would unlock to a student at once if `after` replaced `before`. Both are the terms of the same
-// lessons, under two sets of rules.
+// The lessons that would unlock to a student at once if `after` replaced `before`. Both are the unlock conditions of
+// the same lessons, under two sets of rules.
 std::vector<std::int64_t> newly_unlocked_lessons(const courses::course& course,
     const std::vector<unlock_conditions>& before, const std::vector<unlock_conditions>& after,
     const student_status& student, base::time_point now);
 
-// The person has nothing to do with the course: is not enrolled, and has nothing open.
+// Whether the person is unrelated to the course: not enrolled, without entitlements, and without an unlocked lesson.
 bool is_outside_course(const student_status& student);
 
 // The rules with the rule of one scope replaced; an empty `rule` removes it.

@@ -1,7 +1,6 @@
 // Validation of access rules and course settings.
 //
-// The rule `always` would put every account's email address into an author's Boomstream project, so only
-// admins may set it.
+// Who may set which rule is in domain/staff_permissions.hpp.
 #pragma once
 
 #include "domain/course.hpp"

@@ -21,7 +21,7 @@ BOOST_DESCRIBE_ENUM(subscription_audience, students, visitors)
 std::string subscription_name(
     subscription_audience audience, std::int64_t course_id, std::string_view suffix);
 
-// False for a subscription whose codes are public, and for one that the connection test will delete.
+// False for the visitors' subscription, whose codes are public, and for the temporary ones of the connection test.
 bool may_serve_students(std::string_view name);
 
 } // namespace coursegate::web_gateway

@@ -1,4 +1,4 @@
-// How much one code of a Boomstream subscription plays. Where the type may be unknown, it is an optional.
+// The type of a Boomstream subscription, which decides how many videos one access code plays.
 #pragma once
 
 #include "coursegate/base/enums.hpp"

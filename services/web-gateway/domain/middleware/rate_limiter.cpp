@@ -14,20 +14,20 @@ rate_limit_status rate_limiter::try_acquire(const std::string& caller, clock::ti
 {
     prune_full_buckets(now);
     auto& full_at = full_at_.try_emplace(caller, now).first->second;
-    const auto missing = std::max(full_at, now) - now; // the missing tokens, as time to refill
-    const auto after = missing + refill_interval_;
+    const auto refill_time = std::max(full_at, now) - now; // the missing tokens, as time to refill
+    const auto refill_time_if_allowed = refill_time + refill_interval_;
     const auto window = refill_interval_ * limit_;
 
     rate_limit_status out;
     out.limit = limit_;
-    out.allowed = after <= window;
-    const auto left = out.allowed ? after : missing;
-    full_at = now + left;
-    out.remaining = static_cast<int>((window - left) / refill_interval_);
-    out.reset_after = std::chrono::ceil<std::chrono::seconds>(left);
+    out.allowed = refill_time_if_allowed <= window;
+    const auto new_refill_time = out.allowed ? refill_time_if_allowed : refill_time;
+    full_at = now + new_refill_time;
+    out.remaining = static_cast<int>((window - new_refill_time) / refill_interval_);
+    out.reset_after = std::chrono::ceil<std::chrono::seconds>(new_refill_time);
     if (!out.allowed)
-        out.retry_after =
-            std::max(std::chrono::seconds(1), std::chrono::ceil<std::chrono::seconds>(after - window));
+        out.retry_after = std::max(std::chrono::seconds(1),
+            std::chrono::ceil<std::chrono::seconds>(refill_time_if_allowed - window));
     return out;
 }
 

@@ -14,7 +14,7 @@ class time_budget
 public:
     using clock = std::chrono::steady_clock;
 
-    // A caller may be `burst` ahead of the clock without waiting. Debt beyond `max_wait` is forgiven.
+    // `burst` is the size of the bucket. A caller who has overdrawn it waits for the refill, but at most `max_wait`.
     time_budget(clock::duration burst, clock::duration max_wait) : burst_(burst), max_wait_(max_wait) {}
 
     // Counts work of this length that began at `start`.

@@ -6,6 +6,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
+// Relative luminance. The constants here and in contrast_ratio() are those of WCAG 2.
 double luminance(const color& rgb)
 {
     const auto linear = [](std::uint8_t value) {

@@ -1,5 +1,6 @@
-// The rule of the outside check: whatever stops videos, notifications or backups, or soon will, names a part. The one
-// exception is a course's own problem, of which an operator gets a message. It would hide an outage for days.
+// Decides which parts of the installation GET /healthz?deep reports as failing: whatever stops videos, notifications or
+// backups, or soon will. A problem of a single course is left out as long as an operator can be alerted to it, because
+// it could keep the check red for days and so hide a real outage.
 #pragma once
 
 #include <set>
@@ -12,7 +13,7 @@ struct open_problem
 {
     std::string kind; // as a slice.json declares it
     bool has_detail = false;
-    bool is_boomstream_outage = false; // what its detail says
+    bool is_boomstream_outage = false; // according to the problem's detail
     bool is_critical_for_operators = false;
 };
 

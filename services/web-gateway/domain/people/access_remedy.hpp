@@ -7,8 +7,8 @@ namespace coursegate::web_gateway {
 
 enum class access_remedy
 {
-    none,    // the video is on its way
-    preview, // we know of no cause
+    none,    // nothing to do: the video is being unlocked
+    preview, // no cause is known, so staff should try the video themselves
     unlock,
     review_student, // an expiry date, a purchase or the account is the cause
     reopen_course,

@@ -54,10 +54,10 @@ std::string normalize_heading(std::string_view heading)
 {
     const auto folded = input::fold_for_comparison(heading);
     auto out = base::trimmed(folded, " *:?.");
-    for (const std::string_view own : {"ваш ", "ваша ", "ваше ", "твой ", "твоя ", "твое ", "твій ", "твоє ",
-             "your ", "student ", "student's "})
-        if (out.starts_with(own)) {
-            out.remove_prefix(own.size());
+    for (const std::string_view prefix : {"ваш ", "ваша ", "ваше ", "твой ", "твоя ", "твое ", "твій ",
+             "твоє ", "your ", "student ", "student's "})
+        if (out.starts_with(prefix)) {
+            out.remove_prefix(prefix.size());
             break;
         }
     for (const std::string_view suffix : {" ученика", " студента", " учня"})

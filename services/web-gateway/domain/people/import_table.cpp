@@ -28,12 +28,12 @@ constexpr std::size_t max_imported_email_length = 254;
 constexpr std::size_t max_name_length = 100;
 constexpr std::size_t max_placeholder_length = 40; // bytes
 constexpr std::size_t header_search_rows = 20;     // a heading may stand below a title and notes
-constexpr std::size_t max_guessed = 100;           // columns without names: the students' data comes first
-constexpr std::size_t max_unused = 20;             // that are reported
+constexpr std::size_t max_guessed_columns = 100;   // without a heading, only these first columns are examined
+constexpr std::size_t max_unused_columns = 20;     // that are reported
 constexpr std::size_t max_unused_length = 100;     // bytes
 constexpr auto no_index = static_cast<std::size_t>(-1);
 
-// An email address, and no nick such as @anna.
+// False for a username such as @anna.
 bool contains_email(const std::string& cell)
 {
     const auto at_sign = cell.find('@');
@@ -72,7 +72,7 @@ struct layout
     std::vector<student_column> columns;
     std::vector<std::string> unused;
     std::vector<std::pair<std::size_t, student_column>> used; // the recognised columns, with their indexes
-    bool is_named = false; // there is a heading, and its last column is recognised
+    bool has_complete_heading = false; // there is a heading, and its last column is recognised
 };
 
 // The row that names the columns, or `no_index`. A title may stand above it, and students without an email below it,
@@ -131,32 +131,33 @@ input::table_error ambiguous_email_error(
 // equally likely, or if its heading names somebody else, such as a parent.
 std::size_t find_email_column(const input::table& table, std::size_t heading, std::size_t first_row)
 {
-    std::vector<std::size_t> emails;
+    std::vector<std::size_t> emails_by_column;
     for (std::size_t i = first_row; i < table.rows.size(); ++i) {
         const auto& cells = table.rows[i].cells;
-        emails.resize(std::max(emails.size(), cells.size()));
+        emails_by_column.resize(std::max(emails_by_column.size(), cells.size()));
         for (std::size_t column_index = 0; column_index < cells.size(); ++column_index)
-            emails[column_index] += contains_email(cells[column_index]);
+            emails_by_column[column_index] += contains_email(cells[column_index]);
     }
-    const auto limit = emails.empty() ? 0 : *std::max_element(emails.begin(), emails.end());
-    if (limit == 0)
+    const auto most_emails =
+        emails_by_column.empty() ? 0 : *std::max_element(emails_by_column.begin(), emails_by_column.end());
+    if (most_emails == 0)
         return no_index;
-    int likeness = -1;
+    int best_score = -1;
     std::vector<std::size_t> found;
-    for (std::size_t column_index = 0; column_index < emails.size(); ++column_index) {
-        if (2 * emails[column_index] < limit) // a column of remarks has an email now and then
+    for (std::size_t column_index = 0; column_index < emails_by_column.size(); ++column_index) {
+        if (2 * emails_by_column[column_index] < most_emails) // a column of remarks has an email now and then
             continue;
-        const int here =
+        const int score =
             heading == no_index ? 0 : email_heading_score(table.rows[heading].cell(column_index));
-        if (here > likeness)
+        if (score > best_score)
             found.clear();
-        if (here >= likeness)
+        if (score >= best_score)
             found.push_back(column_index);
-        likeness = std::max(likeness, here);
+        best_score = std::max(best_score, score);
     }
     if (found.size() > 1)
         throw ambiguous_email_error(table.rows[heading == no_index ? first_row : heading], found);
-    if (heading != no_index && likeness == 0)
+    if (heading != no_index && best_score == 0)
         throw input::table_error(
             {std::string(msg(
                  "The addresses in the column “{column}” do not seem to be those of students. If they are, rename it to “Email”.")),
@@ -196,7 +197,7 @@ void guess_name_columns(layout& table_layout, const input::table& table)
     std::size_t columns = 0;
     for (const auto& row : table.rows)
         columns = std::max(columns, row.cells.size());
-    columns = std::min(columns, max_guessed);
+    columns = std::min(columns, max_guessed_columns);
     table_layout.columns.resize(columns);
     auto next = student_column::first_name;
     for (std::size_t column_index = 0; column_index < columns && next != student_column::none; ++column_index)
@@ -241,14 +242,14 @@ std::string parse_locale_cell(const std::string& cell)
     return {};
 }
 
-// "Язык" may mean Python, and "hash" a password's. Such a column is foreign if none of its cells has a
-// value that we know.
+// "Язык" may mean Python, and "hash" a password's. Such a column is ignored if it has values, and none of them is one
+// of our languages or an access code.
 bool is_unrelated_column(
     const input::table& table, std::size_t first_row, std::size_t column_index, student_column column)
 {
     if (column != student_column::locale && column != student_column::boom_code)
         return false;
-    bool any = false;
+    bool has_values = false;
     for (std::size_t i = first_row; i < table.rows.size(); ++i) {
         const auto& cell = table.rows[i].cell(column_index);
         if (is_empty_placeholder(cell, column))
@@ -256,9 +257,9 @@ bool is_unrelated_column(
         if (column == student_column::locale ? !parse_locale_cell(cell).empty()
                                              : input::parse_access_code(cell).value.has_value())
             return false;
-        any = true;
+        has_values = true;
     }
-    return any;
+    return has_values;
 }
 
 input::table_error no_email_column_error(const layout& table_layout)
@@ -296,11 +297,12 @@ layout detect_layout(const input::table& table)
     if (heading == no_index)
         return out;
     const auto& names = table.rows[heading].cells;
-    for (std::size_t column_index = 0; column_index < names.size() && out.unused.size() < max_unused;
+    for (std::size_t column_index = 0; column_index < names.size() && out.unused.size() < max_unused_columns;
         ++column_index)
         if (out.columns[column_index] == student_column::none && !names[column_index].empty())
             out.unused.push_back(truncate_heading(names[column_index]));
-    out.is_named = out.columns.size() == names.size() && out.columns.back() != student_column::none;
+    out.has_complete_heading =
+        out.columns.size() == names.size() && out.columns.back() != student_column::none;
     return out;
 }
 
@@ -472,7 +474,7 @@ student_table parse_student_table(std::string_view bytes, const std::vector<std:
     };
     const auto wide = static_cast<std::size_t>(std::count_if(first, table.rows.end(), is_wide));
     const bool are_wide_rows_misaligned =
-        table_layout.is_named && 2 * wide < table.rows.size() - table_layout.first_row;
+        table_layout.has_complete_heading && 2 * wide < table.rows.size() - table_layout.first_row;
     // Row numbers and checkboxes may continue below the last student.
     const auto is_empty = [&](const input::table_row& row) {
         return std::all_of(table_layout.used.begin(), table_layout.used.end(),

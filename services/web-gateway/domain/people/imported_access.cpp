@@ -7,18 +7,22 @@ imported_access plan_imported_access(const std::optional<stored_expiry>& stored,
 {
     const bool will_have_access = !imported || *imported > now;
     if (!stored)
-        return {imported, imported.has_value(),
-            will_have_access ? import_effect::gains : import_effect::stays_ended};
+        return {.until = imported,
+            .is_changed = imported.has_value(),
+            .effect = will_have_access ? import_effect::gains : import_effect::stays_ended};
     const bool has_access = !stored->until || *stored->until > now;
-    if (!has_access && !will_have_access) // a deactivation has no date, so each import would bring another
-        return {stored->until, false, import_effect::stays_ended};
+    // Adeactivated student is imported with the current time as expiry, so each import would move the date.
+    if (!has_access && !will_have_access)
+        return {.until = stored->until, .is_changed = false, .effect = import_effect::stays_ended};
     if (stored->until == imported)
-        return {imported, false, import_effect::keeps};
+        return {.until = imported, .is_changed = false, .effect = import_effect::keeps};
     if (stored->is_decided_here)
-        return {stored->until, false, import_effect::overridden};
+        return {.until = stored->until, .is_changed = false, .effect = import_effect::overridden};
     if (!will_have_access)
-        return {imported, true, import_effect::loses};
-    return {imported, true, has_access ? import_effect::keeps : import_effect::gains};
+        return {.until = imported, .is_changed = true, .effect = import_effect::loses};
+    return {.until = imported,
+        .is_changed = true,
+        .effect = has_access ? import_effect::keeps : import_effect::gains};
 }
 
 } // namespace coursegate::web_gateway

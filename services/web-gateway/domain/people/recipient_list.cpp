@@ -73,7 +73,7 @@ bool can_precede_address(std::string_view text)
            (last == '.' && text.find_first_not_of("0123456789.") == text.npos);
 }
 
-// A remark or a phone number.
+// Whether the text after an address is a remark or a phone number, and so no part of the address.
 bool can_follow_address(std::string_view text)
 {
     return text.empty() || static_cast<unsigned char>(text[0]) >= 0x80 || text[0] == '-' || text[0] == '(' ||

@@ -13,8 +13,9 @@ namespace coursegate::web_gateway {
 inline constexpr int max_failures_per_account = 10;
 inline constexpr std::chrono::hours failure_window{1};
 
-// Anybody can request emails to an address. So that this does not lock its owner out, a source that has requested
-// few may exceed the account's limit. The higher limit still bounds the guesses at the emailed codes.
+// Anybody can request emails to an address. So that this does not lock its owner out, a network or Telegram account
+// that has requested fewer than this many may exceed the account's limit. The higher limit still bounds the guesses at
+// the emailed codes.
 inline constexpr int emails_reserved_per_source = 2;
 inline constexpr int max_emails_per_account = 50;
 

@@ -13,7 +13,7 @@ namespace coursegate::web_gateway {
 // ---- Sessions ----
 
 inline constexpr std::chrono::hours session_ttl{30 * 24}; // since it was last seen
-// of the Mini App: each launch starts a new session
+// Short, because each launch of the Mini App starts a new session.
 inline constexpr std::chrono::hours app_session_ttl{12};
 inline constexpr std::chrono::hours max_session_lifetime{90 * 24}; // however much it is used
 inline constexpr std::chrono::hours session_touch_interval{1};     // a use is stored at most this often

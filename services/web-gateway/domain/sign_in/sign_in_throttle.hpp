@@ -17,12 +17,12 @@ class sign_in_throttle
 public:
     using clock = std::chrono::steady_clock;
 
-    static constexpr double free_failures = 50; // per hour and address: a school makes some, too
+    static constexpr double free_failures = 50; // per hour and IP address, which a whole school may share
 
     struct network
     {
         std::string name;
-        double free = free_failures; // a wider network gets more
+        double free = free_failures; // failures per hour that cause no delay; a wider network gets more
     };
 
     // The longest delay of an attempt.

@@ -10,6 +10,7 @@
 
 namespace coursegate::web_gateway {
 
+// A play link redirects the player's iframe to Boomstream once (handlers/student/player.hpp).
 inline constexpr std::chrono::seconds play_link_ttl{60};
 
 // Returns the part if the student may watch the lesson and has a working code for this video, even while another

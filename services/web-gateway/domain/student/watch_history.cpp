@@ -7,7 +7,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// A student who leaves during the outro has watched the video to its end.
+// The outro is the last 5 % of a video, but from 5 to 60 seconds. A student who leaves during it counts as having
+// watched to the end.
 int outro_seconds(int length)
 {
     return std::clamp(length / 20, 5, 60);

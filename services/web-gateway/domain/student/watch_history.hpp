@@ -14,10 +14,10 @@ struct player_heartbeat
     int length = 0;   // of the video; 0: the player does not know
 };
 
-// One player, from its beginning to its end.
+// One run of a player, from loading until it is closed.
 struct playback_session
 {
-    int counted = 0; // its seconds that the total already includes
+    int counted = 0; // seconds of this run that the total already includes
     int elapsed = 0; // seconds since it started: the upper bound of `played`
 };
 
@@ -25,8 +25,8 @@ struct playback_session
 struct watched_part
 {
     int played = 0;          // seconds, repeats included
-    int position = 0;        // 0: the student was last at its beginning or end
-    bool to_the_end = false; // at some time
+    int position = 0;        // where to resume; 0 if the student stopped at the beginning or the end
+    bool to_the_end = false; // the student has reached the end at least once
     int length = 0;          // of the recording that `position` is in; 0: not known
 };
 

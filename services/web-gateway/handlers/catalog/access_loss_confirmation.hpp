@@ -1,5 +1,6 @@
-// The question before a form takes videos from students, or gives them one for good. The answer sends the same form again,
-// with the number of students that was shown. If more are affected by then, the handler asks again.
+// The confirmation page of a form that takes videos from students, or gives them one permanently. Confirming submits
+// the same form again, with the number of students that was shown. If more are affected by then, the handler asks
+// again.
 #pragma once
 
 #include "domain/course.hpp"

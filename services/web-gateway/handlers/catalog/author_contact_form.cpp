@@ -41,7 +41,7 @@ async::task<http::response> author_contact_form(gateway& app, http::request& req
         co_return http::response::redirect(course_settings_path(desired.id) + "?done=settings");
     auto data = co_await course_settings_json(app, viewer, desired.id);
     data["contact"] = entered;
-    data["wrong"] =
+    data["form_error"] =
         page_translator(app.pages, viewer)
             .text(msg(
                 "Enter an email address, a Telegram username such as @anna_ivanova, or a URL starting with "

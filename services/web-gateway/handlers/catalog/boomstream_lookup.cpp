@@ -22,7 +22,8 @@ std::set<std::string> subscriptions_of(const media_catalog& media, const std::ve
     return out;
 }
 
-// Whether we propose a subscription for its videos. One code of a group would unlock them all, and the visitors' codes are public.
+// Whether to offer this subscription's videos to the author. Apart from the default, we leave out a group of several
+// videos, where one code unlocks them all, and the visitors' subscription, whose codes are public.
 bool is_suitable(const std::string& code, const subscription_view& subscription, const course& owner)
 {
     return subscription.videos &&
@@ -61,9 +62,10 @@ bool can_stop_search(const project_view& project, const media_view& view)
         found.problem == credential_problem::boomstream_unavailable)
         return true;
     const auto proposed = match_videos_by_title(media, found.videos).size();
-    const auto& asked = project.subscriptions;
-    const bool is_own = asked.size() == 1 && asked.begin()->first == media.default_subscription;
-    return is_own ? proposed > 0 : proposed + first_part_by_lesson(media).size() >= media.structure.size();
+    const auto& listed = project.subscriptions;
+    const bool has_only_default = listed.size() == 1 && listed.begin()->first == media.default_subscription;
+    return has_only_default ? proposed > 0
+                            : proposed + first_part_by_lesson(media).size() >= media.structure.size();
 }
 
 } // namespace
@@ -119,7 +121,7 @@ async::task<std::map<std::string, std::optional<std::string>>> find_video_subscr
     std::map<std::string, std::optional<std::string>> out;
     if (requested_codes.empty() || !catalog_view.api_key)
         co_return out;
-    const auto note = [&](const project_view& project) {
+    const auto record_matches = [&](const project_view& project) {
         for (const auto& [subscription, view] : project.subscriptions)
             for (const auto& video : is_suitable(subscription, view, catalog_view.course)
                                          ? *view.videos
@@ -131,10 +133,10 @@ async::task<std::map<std::string, std::optional<std::string>>> find_video_subscr
                                           : std::optional(subscription);
         return out.size() == requested_codes.size();
     };
-    const std::function<bool(const project_view&)> enough = note;
+    const std::function<bool(const project_view&)> enough = record_matches;
     const auto project = co_await fetch_project_subscriptions(
         app.checks, *catalog_view.api_key, catalog_view.media.default_subscription, enough);
-    note(project);
+    record_matches(project);
     co_return out;
 }
 

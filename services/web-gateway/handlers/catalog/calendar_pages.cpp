@@ -96,7 +96,7 @@ calendar_change validate_calendar_input(const calendar_input& entered, const vis
     calendar_change out{entered.scope, entered.scope_id, {}, {}, time_zone_of_author(viewer)};
     if (entered.not_before.empty())
         return out;
-    // Of a time that occurs twice, the first is meant: that is when the clocks have reached it.
+    // When daylight saving time ends, a local time occurs twice. The lesson unlocks at the first occurrence.
     out.not_before = site::validate_time_input(
         {entered.not_before, out.time_zone, site::time_occurrence::first}, "not_before");
     if (!entered.every_days.empty())
@@ -117,7 +117,7 @@ nlohmann::json calendar_page_json(gateway& app, const visitor& viewer, const cal
     data["reason"] = entered.reason;
     data["has_dates"] = !view.dates.empty();
     for (const auto& date : view.dates) {
-        nlohmann::json item{{"dated", scope_label(tr, view.media, date.scope, date.scope_id)},
+        nlohmann::json item{{"scope_label", scope_label(tr, view.media, date.scope, date.scope_id)},
             {"date", tr.with_full_dates().format_event_time(date.not_before)},
             {"is_past", std::ranges::count(view.past_dates, date) > 0}};
         if (links_dates)
@@ -133,8 +133,8 @@ http::response render_calendar_form(gateway& app, const visitor& viewer, const c
     const calendar_input& entered, const std::string& error)
 {
     const page_translator tr(app.pages, viewer);
-    auto data = calendar_page_json(app, viewer, view, entered, true);
-    data["wrong"] = error;
+    auto data = calendar_page_json(app, viewer, view, entered, /*links_dates=*/true);
+    data["form_error"] = error;
     data["where"] = scope_label(tr, view.media, entered.scope, entered.scope_id);
     data["is_course"] = entered.scope == rule_scope::course;
     data["can_shift"] =
@@ -148,7 +148,7 @@ http::response render_calendar_form(gateway& app, const visitor& viewer, const c
 http::response render_calendar_impact(
     gateway& app, const visitor& viewer, const calendar_view& view, const calendar_input& entered)
 {
-    auto data = calendar_page_json(app, viewer, view, entered, false);
+    auto data = calendar_page_json(app, viewer, view, entered, /*links_dates=*/false);
     data["outlasts_access"] = std::ranges::any_of(
         view.dates, [&](const unlock_date_entry& date) { return view.course.has_ended(date.not_before); });
     data["has_past_dates"] = !view.past_dates.empty();
@@ -213,13 +213,14 @@ async::task<http::response> course_calendar_form(gateway& app, http::request& re
     auto work = [&]() -> async::task<void> {
         const auto change = validate_calendar_input(entered, viewer);
         auto by = viewer.as_actor(request);
-        if (const auto error = validate_line(entered.reason, "reason", 500); !error.empty())
-            by.reason = error;
+        if (const auto reason = validate_line(entered.reason, "reason", 500); !reason.empty())
+            by.reason = reason;
         if (saves)
             view = co_await app.db.transact([&](db::transaction& tx) {
                 if (locks) {
                     lock_course(tx, id);
-                    lock_lessons(tx, by, id, preview_calendar_change(tx, viewer, false, id, change).gains);
+                    lock_lessons(tx, by, id,
+                        preview_calendar_change(tx, viewer, /*sees_everybody=*/false, id, change).gains);
                 }
                 return save_calendar_change(tx, by, id, change);
             });
@@ -228,14 +229,14 @@ async::task<http::response> course_calendar_form(gateway& app, http::request& re
                 return preview_calendar_change(tx, viewer, rights_of(viewer).sees_all, id, change);
             });
     };
-    const auto wrong = co_await catch_form_error_text(app.pages, viewer, work());
-    if (wrong.empty() && saves)
+    const auto error_text = co_await catch_form_error_text(app.pages, viewer, work());
+    if (error_text.empty() && saves)
         co_return http::response::redirect(path_of_rule_place(id, view.media, entered, "dates"));
-    if (wrong.empty())
+    if (error_text.empty())
         co_return render_calendar_impact(app, viewer, view, entered);
     view =
         co_await app.db.snapshot([&](db::transaction& tx) { return load_calendar_view(tx, id, "course"); });
-    co_return render_calendar_form(app, viewer, view, entered, wrong);
+    co_return render_calendar_form(app, viewer, view, entered, error_text);
 }
 
 async::task<http::response> put_unlock_dates_route(gateway& app, api_call& call)

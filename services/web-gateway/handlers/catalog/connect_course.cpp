@@ -30,7 +30,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::size_t max_own_courses = 50; // that an author reaches without an admin
+constexpr std::size_t max_own_courses = 50; // the most that an author may connect without an admin
 
 // The form input. Secrets are never rendered back into a page.
 struct credentials_input
@@ -122,7 +122,8 @@ std::optional<course_credentials> credentials_to_verify(
     return out;
 }
 
-// One provider's trouble must not block the repair of the other's key. Without a change, both are verified.
+// Verifies only the provider whose keys change, so that an outage of one does not block a new key for the other. If
+// neither changes, both are verified.
 void skip_unchanged_providers(
     course_credentials& keys, const course_settings& desired, const stored_connection& existing)
 {
@@ -161,9 +162,9 @@ http::response render_connect_page(gateway& app, const visitor& viewer, const cr
     data["subscription"] = entered.subscription;
     data["shows_subscription"] = !errors.empty() && !entered.subscription.empty();
     data["consents_to_test"] = entered.consents_to_test;
-    data["wrong"] = errors;
-    data["has_wrong"] = !errors.empty();
-    data["may_insist"] = may_override;
+    data["errors"] = errors;
+    data["has_errors"] = !errors.empty();
+    data["may_save_anyway"] = may_override;
     data["is_new"] = !existing.course;
     data["has_paywalled_source"] = existing.has_paywalled_source;
     data["may_drop_paywall"] = entered.may_drop_paywall;
@@ -196,8 +197,8 @@ stored_connection load_connection(db::transaction& tx, const base::keyring& keys
     return out;
 }
 
-// Whether an author names a course that is not the author's own yet. Throws `request_error` for other people who may
-// not change the course.
+// Whether an author is trying to connect a course that is not theirs yet, which we call a claim. Throws `request_error`
+// for other people who may not change the course.
 bool is_claiming_course(const visitor& viewer, std::int64_t course_id)
 {
     const auto may = rights_of(viewer);
@@ -207,7 +208,7 @@ bool is_claiming_course(const visitor& viewer, std::int64_t course_id)
     return false;
 }
 
-// A claim sees and uses nothing that is stored: the course may be another author's.
+// For a claim nothing stored is loaded, because the course may be another author's.
 async::task<stored_connection> load_visible_connection(
     gateway& app, const visitor& viewer, std::int64_t course_id, bool claims)
 {
@@ -249,7 +250,8 @@ void claim_course(db::transaction& tx, gateway& app, const visitor& viewer, cons
     assign_role(tx, app.keys, by, viewer.user_id, {std::string(role::author), stored.course.id});
 }
 
-// Keys are tested once, whichever course has them. Call it after they are saved.
+// Whether the keys are new or have not passed a test yet. A test in another course with the same keys counts. Call it
+// after the keys are saved.
 bool needs_connection_test(
     db::transaction& tx, const course_settings& desired, const stored_connection& before)
 {
@@ -262,10 +264,10 @@ bool needs_connection_test(
     return !last.is_running && !last.summary.is_passed();
 }
 
-// Chooses the message of the course's page.
+// The value of ?done=, which selects the message on the course's page.
 std::string outcome_of(const credential_check& check)
 {
-    if (!may_be_saved(check.problems, false))
+    if (!may_be_saved(check.problems, /*is_confirmed=*/false))
         return "settings"; // saved because the author insists: don't claim that the keys work
     const bool has_warning = std::ranges::count(check.problems, credential_problem::learners_not_visible) > 0;
     return has_warning ? "connected_noted" : "connected";
@@ -311,8 +313,8 @@ async::task<http::response> connect_course_page(gateway& app, http::request& req
         entered.client_id = existing.course->stepik_client_id;
         entered.subscription = existing.course->default_subscription.value_or("");
     }
-    const std::vector<std::string> nothing;
-    co_return render_connect_page(app, viewer, entered, existing, nothing, false);
+    const std::vector<std::string> no_errors;
+    co_return render_connect_page(app, viewer, entered, existing, no_errors, /*may_override=*/false);
 }
 
 // The check only reads. A crash before COMMIT saves nothing. After COMMIT the course is stored, its event is
@@ -338,7 +340,7 @@ async::task<http::response> connect_course_form(gateway& app, http::request& req
                         : field_error_message(error.field())));
     }
     if (!errors.empty())
-        co_return render_connect_page(app, viewer, entered, existing, errors, false, 422);
+        co_return render_connect_page(app, viewer, entered, existing, errors, /*may_override=*/false, 422);
     const bool copies = entered.copy_from && !existing.course; // a form that is sent again copies nothing
     if (copies) {
         require_can_edit(rights_of(viewer), *entered.copy_from, "copy_from");
@@ -349,7 +351,7 @@ async::task<http::response> connect_course_form(gateway& app, http::request& req
     auto keys = credentials_to_verify(desired, existing);
     if (!keys) {
         errors.push_back(tr.text(msg("Enter the client ID and client secret of your Stepik application.")));
-        co_return render_connect_page(app, viewer, entered, existing, errors, false, 422);
+        co_return render_connect_page(app, viewer, entered, existing, errors, /*may_override=*/false, 422);
     }
     skip_unchanged_providers(*keys, desired, existing);
     const auto check = co_await verify_credentials(app.checks, *keys);
@@ -357,22 +359,22 @@ async::task<http::response> connect_course_form(gateway& app, http::request& req
     if (lacks_proof || !may_be_saved(check.problems, entered.save_anyway)) {
         for (const auto f : check.problems)
             errors.push_back(tr.text(problem_message(f)));
-        if (lacks_proof && may_be_saved(check.problems, false))
+        if (lacks_proof && may_be_saved(check.problems, /*is_confirmed=*/false))
             errors.push_back(tr.text(msg(
                 "Stepik could not confirm that you own this course. Create the application as the owner or "
                 "an administrator of the course on Stepik.")));
-        co_return render_connect_page(
-            app, viewer, entered, existing, errors, !lacks_proof && may_be_saved(check.problems, true), 422);
+        co_return render_connect_page(app, viewer, entered, existing, errors,
+            !lacks_proof && may_be_saved(check.problems, /*is_confirmed=*/true), 422);
     }
     if (existing.course && !entered.save_anyway)
         errors = co_await videos_missing_from(app, tr, *keys);
     if (!errors.empty())
-        co_return render_connect_page(app, viewer, entered, existing, errors, true, 422);
+        co_return render_connect_page(app, viewer, entered, existing, errors, /*may_override=*/true, 422);
     if (!existing.course || existing.course->title.empty())
         if (!check.title.empty() && check.title.size() <= 200)
             desired.title = check.title;
     const auto by = viewer.as_actor(request);
-    auto updates = co_await verify_key_updates(app, viewer, desired, false);
+    auto updates = co_await verify_key_updates(app, viewer, desired, /*verifies_own_course=*/false);
     errors.push_back(
         co_await catch_form_error_text(app.pages, viewer, app.db.transact([&](db::transaction& tx) {
             save_key_updates(tx, app, viewer, by, desired.id, updates);
@@ -386,10 +388,10 @@ async::task<http::response> connect_course_form(gateway& app, http::request& req
             if (code && check.subscription_kind)
                 put_subscription(tx, by, saved.course, *code, *check.subscription_kind);
             if (entered.consents_to_test && needs_connection_test(tx, desired, existing))
-                request_probe(tx, by, desired.id, "");
+                request_probe(tx, by, desired.id, /*learner_email=*/"");
         })));
     if (!errors.front().empty())
-        co_return render_connect_page(app, viewer, entered, existing, errors, false, 422);
+        co_return render_connect_page(app, viewer, entered, existing, errors, /*may_override=*/false, 422);
     if (!updates.empty())
         co_return render_key_updates(app, viewer, *existing.course, updates);
     co_return http::response::redirect(path_of_course(entered.course_id) + "?done=" + outcome_of(check));

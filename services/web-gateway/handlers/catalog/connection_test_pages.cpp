@@ -65,7 +65,7 @@ async::task<http::response> render_probe(
     });
     const page_translator tr(app.pages, viewer);
     auto data = course_header_json(app, course, summary, "settings", viewer);
-    data["wrong"] = error;
+    data["form_error"] = error;
     data["sentence"] = probe_status_text(tr, status);
     data["may_start"] = !status.is_running && rights_of(viewer, right::owner).can_edit(id);
     if (status.finished_at && !status.is_running) {

@@ -13,7 +13,8 @@ std::string probe_status_text(const page_translator& tr, const probe_status& sta
 
 // GET /admin/courses/{course_id}/probe; with ?format=json, the report as a file.
 async::task<http::response> probe_page(gateway& app, http::request& request, const visitor& viewer);
-// POST /admin/courses/{course_id}/probe: the author's consent to the test subscriptions.
+// POST /admin/courses/{course_id}/probe: starts the test. By submitting, the author consents to its temporary
+// subscriptions in Boomstream.
 async::task<http::response> probe_form(gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

@@ -24,7 +24,8 @@ void read_probed_course(
     settings.api_key = view.api_key.value_or(base::secret());
     settings.subscription = view.course.default_subscription.value_or("");
     settings.may_write = !find_write_pause(tx);
-    // These videos need a code already, so a further subscription changes nothing for their viewers.
+    // The test needs two videos. It takes some that are already in a subscription, because adding a public video to one
+    // would lock out its viewers.
     settings.videos.clear();
     for (const auto& part : view.media.existing)
         if (settings.videos.size() < 2 && subscription_of(view.media, part))

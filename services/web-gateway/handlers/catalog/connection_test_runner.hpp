@@ -9,7 +9,7 @@
 namespace coursegate::web_gateway {
 
 // After a crash at any point, the lease expires and the run starts again, which deletes what the first one left at
-// Boomstream. At shutdown the run cleans up, and hands the request back.
+// Boomstream. At shutdown the run cleans up, and releases its lease, so that another instance repeats it.
 class probe_runner
 {
 public:

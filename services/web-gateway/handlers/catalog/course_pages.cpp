@@ -23,7 +23,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 nlohmann::json course_list_item(const page_translator& tr, const course& course,
-    const course_summary& summary, const std::optional<course_health>& reading,
+    const course_summary& summary, const std::optional<course_health>& stepik_health,
     const std::optional<provider_health>& provider, bool has_fault)
 {
     auto out = course_summary_json(tr, summary);
@@ -31,8 +31,9 @@ nlohmann::json course_list_item(const page_translator& tr, const course& course,
     out["course_title"] = course.name();
     const bool is_paused = course.state == course_state::paused;
     const bool is_healthy =
-        !has_fault && (is_paused || (reading && reading->ok && (!provider || provider->ok)));
-    const bool is_starting = !is_paused && reading && !reading->ok && reading->problems.empty();
+        !has_fault && (is_paused || (stepik_health && stepik_health->ok && (!provider || provider->ok)));
+    const bool is_starting =
+        !is_paused && stepik_health && !stepik_health->ok && stepik_health->problems.empty();
     out["look"] = is_starting ? "locked" : !is_healthy ? "failed" : is_paused ? "locked" : "open";
     out["state"] = tr.text(is_starting   ? msg("syncing")
                            : !is_healthy ? msg("needs attention")
@@ -44,7 +45,7 @@ nlohmann::json course_list_item(const page_translator& tr, const course& course,
     return out;
 }
 
-// Only the reported problems tell which faults of a paused course still matter.
+// The paused courses that have a critical problem. Their sync health says nothing, because they are not synced.
 std::set<std::int64_t> faulty_paused_courses(db::transaction& tx, const std::vector<course>& courses)
 {
     std::vector<std::int64_t> paused;
@@ -99,7 +100,7 @@ nlohmann::json course_header_json(
     out["course_on_stepik"] = courses::stepik_course_link(course.id);
     out["is_paused"] = course.state == course_state::paused && !course.archived_at;
     out["is_archived"] = course.archived_at.has_value();
-    // On a page for the whole team, what can be changed is the course itself.
+    // On a page that every team member may open, `may_change` means the permission to edit the course.
     const auto needed = viewer.route_needs == right::member ? right::course : viewer.route_needs;
     out["may_change"] = rights_of(viewer, needed).can_edit(course.id);
     out["sees_course"] = rights_of(viewer, right::course).can_view(course.id);
@@ -146,7 +147,7 @@ async::task<http::response> admin_courses_page(gateway& app, http::request& requ
     std::vector<course> courses;
     std::map<std::int64_t, course_summary> summaries;
     std::set<std::int64_t> faulty;
-    std::map<std::int64_t, course_health> reading;
+    std::map<std::int64_t, course_health> stepik_health;
     std::map<std::int64_t, provider_health> provider;
     co_await app.db.snapshot([&](db::transaction& tx) {
         courses = list_courses(tx);
@@ -159,34 +160,35 @@ async::task<http::response> admin_courses_page(gateway& app, http::request& requ
                         !list_missing_subscriptions(tx, course.id).empty()))
                     faulty.insert(course.id);
             }
-        reading = health_of_courses(tx);
+        stepik_health = health_of_courses(tx);
         provider = provider_health_of_courses(tx);
     });
     const page_translator tr(app.pages, viewer);
     nlohmann::json data;
     data["courses"] = nlohmann::json::array();
-    std::set<std::int64_t> waiting = as_owner.own_courses; // the author's courses that are not connected yet
+    std::set<std::int64_t> unconnected_ids =
+        as_owner.own_courses; // the author's courses that are not connected yet
     std::ranges::stable_partition(courses, [](const course& course) { return !course.archived_at; });
     for (const auto& course : courses) {
-        waiting.erase(course.id);
+        unconnected_ids.erase(course.id);
         if (!rights.can_view(course.id))
             continue;
-        const auto sync_health = reading.find(course.id);
+        const auto sync_health = stepik_health.find(course.id);
         const auto provider_state = provider.find(course.id);
         data["courses"].push_back(course_list_item(tr, course, summaries.at(course.id),
-            sync_health == reading.end() ? std::nullopt : std::optional(sync_health->second),
+            sync_health == stepik_health.end() ? std::nullopt : std::optional(sync_health->second),
             provider_state == provider.end() ? std::nullopt : std::optional(provider_state->second),
             faulty.contains(course.id)));
     }
     data["none"] = data["courses"].empty();
     data["waiting"] = nlohmann::json::array();
-    for (const auto id : waiting) {
+    for (const auto id : unconnected_ids) {
         nlohmann::json item;
         item["course_id"] = id;
         data["waiting"].push_back(std::move(item));
     }
     data["connects_any"] = as_owner.can_edit_any();
-    data["is_connecting"] = is_connecting || (data["courses"].empty() && waiting.empty());
+    data["is_connecting"] = is_connecting || (data["courses"].empty() && unconnected_ids.empty());
     co_return render_admin_page(app, viewer, courses_path, "admin_courses", std::move(data));
 }
 

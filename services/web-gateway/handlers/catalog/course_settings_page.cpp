@@ -46,10 +46,11 @@ nlohmann::json sync_status_json(const page_translator& tr, const pages& site, co
         out["waiting"] =
             tr.number(state.provider->pending_new_grants + state.provider->pending_backfill_grants);
         if (const auto count = state.provider->pending_expiry_updates; count > 0) {
-            // The estimate puts this work behind the waiting backfill, so the promised time holds.
+            // Assume that the waiting backfill goes first, so that the estimate is an upper bound.
             const auto calls = static_cast<double>(count + state.provider->pending_backfill_grants);
             const std::chrono::duration<double> left(calls / std::max(1.0, state.provider->rate_per_second));
-            out["ends_in"] = format_duration(std::chrono::ceil<std::chrono::seconds>(left), site, tr.seen_by);
+            out["ends_in"] =
+                format_duration(std::chrono::ceil<std::chrono::seconds>(left), site, tr.page_reader);
             out["ends"] =
                 tr.text(msg("until the new expiry date is fully synced to Boomstream; {left} remaining"),
                     {{"left", tr.number(count)}});
@@ -149,7 +150,7 @@ async::task<http::response> change_settings(gateway& app, http::request& request
         // An unchanged day keeps the stored time: access may have ended at noon.
         desired.access_until =
             until == last_access_day(stored_course, viewer) ? stored_course.access_until : end_of_day;
-        preview = put_course(tx, app.keys, by, desired, source, true);
+        preview = put_course(tx, app.keys, by, desired, source, /*dry_run=*/true);
         needs_confirmation = preview.students_losing_access > desired.students_losing_access ||
                              (!is_confirmed && !preview.students_outlasting.empty());
         if (!needs_confirmation)
@@ -214,7 +215,7 @@ async::task<http::response> render_course_settings(
     gateway& app, const visitor& viewer, std::int64_t course_id, std::string error_text)
 {
     auto data = co_await course_settings_json(app, viewer, course_id);
-    data["wrong"] = std::move(error_text);
+    data["form_error"] = std::move(error_text);
     co_return render_admin_page(app, viewer, "/admin/courses", "course_settings", std::move(data), 422);
 }
 

@@ -162,7 +162,7 @@ async::task<http::response> list_courses_route(gateway& app, api_call& call)
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
     const auto out = co_await app.db.transact([&](db::transaction& tx) {
-        const auto reading = health_of_courses(tx);
+        const auto stepik_health = health_of_courses(tx);
         const auto provider = provider_health_of_courses(tx);
         nlohmann::json result;
         auto& courses = result["courses"] = nlohmann::json::array();
@@ -174,11 +174,11 @@ async::task<http::response> list_courses_route(gateway& app, api_call& call)
                 result["next_cursor"] = std::to_string(courses.back()["course_id"].get<std::int64_t>());
                 break;
             }
-            const auto sync_health = reading.find(course.id);
+            const auto sync_health = stepik_health.find(course.id);
             const auto provider_state = provider.find(course.id);
             auto entry = json_of(course);
-            entry["health"] =
-                json_of(sync_health == reading.end() ? std::nullopt : std::optional(sync_health->second));
+            entry["health"] = json_of(
+                sync_health == stepik_health.end() ? std::nullopt : std::optional(sync_health->second));
             entry["provider"] = json_of(
                 provider_state == provider.end() ? std::nullopt : std::optional(provider_state->second),
                 course);
@@ -224,30 +224,30 @@ async::task<http::response> sweep_status_route(gateway& app, api_call& call)
     query_reader query(call.request);
     const auto since = validate_time(query.required_text("since"), "since");
     query.reject_unread_fields();
-    const auto now = co_await app.db.transact([&](db::transaction& tx) {
+    const auto health = co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, id, "course_id");
         return health_of_course(tx, id).value_or(course_health{});
     });
     nlohmann::json out;
-    const bool is_done = now.last_good_sweep_at && *now.last_good_sweep_at > since;
+    const bool is_done = health.last_good_sweep_at && *health.last_good_sweep_at > since;
     out["state"] = json_of(is_done ? request_state::done : request_state::running);
-    out["finished_at"] = json_of(now.last_good_sweep_at);
-    out["students"] = now.students;
-    out["pages_done"] = now.pages_done;
-    out["pages_expected"] = now.pages_expected;
-    out["problems"] = json_of(std::optional(now))["problems"];
+    out["finished_at"] = json_of(health.last_good_sweep_at);
+    out["students"] = health.students;
+    out["pages_done"] = health.pages_done;
+    out["pages_expected"] = health.pages_expected;
+    out["problems"] = json_of(std::optional(health))["problems"];
     co_return http::response::json(200, out);
 }
 
 async::task<http::response> verify_credentials_route(gateway& app, api_call& call)
 {
     const auto desired = parse_course_settings(body_reader(call.request), call.request);
-    const auto tried = co_await verify_course_settings(app, desired);
+    const auto verification = co_await verify_course_settings(app, desired);
     nlohmann::json out;
-    out["is_valid"] = may_be_saved(tried.problems, false);
-    out["title"] = tried.title;
+    out["is_valid"] = may_be_saved(verification.problems, /*is_confirmed=*/false);
+    out["title"] = verification.title;
     out["problems"] = nlohmann::json::array();
-    for (const auto problem : tried.problems) {
+    for (const auto problem : verification.problems) {
         nlohmann::json item;
         item["problem"] = to_string(problem);
         item["sentence"] = problem_message(problem);
@@ -274,7 +274,7 @@ async::task<http::response> put_course_route(gateway& app, api_call& call)
     if (copy_from)
         require_can_edit(rights_of(call.viewer, right::owner), *copy_from, "copy_from");
     const auto source = credentials_source(desired, app.environment_course);
-    auto updates = co_await verify_key_updates(app, call.viewer, desired, true);
+    auto updates = co_await verify_key_updates(app, call.viewer, desired, /*verifies_own_course=*/true);
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         if (!dry_run)
             save_key_updates(tx, app, call.viewer, call.by, desired.id, updates);

@@ -15,7 +15,7 @@
 
 namespace coursegate::web_gateway {
 
-// This plus the last call's own deadline fits into the 30 s of a request.
+// No further call starts after this time, so that the last one ends within the 30 s limit of a request.
 inline constexpr std::chrono::seconds lookup_timeout{15};
 
 struct course_checks
@@ -45,7 +45,7 @@ struct credential_check
     bool is_managed = false; // Stepik says that the application's owner manages the course
 };
 
-// Tries each kind of call that the main job needs. None changes anything, so a crash leaves nothing anywhere.
+// Tries each kind of call that unlocking videos needs. None changes anything, so a crash leaves nothing anywhere.
 async::task<credential_check> verify_credentials(course_checks& checks, course_credentials keys);
 
 // Lists the videos of these subscriptions at Boomstream. When time runs out, the remaining subscriptions are

@@ -79,7 +79,7 @@ async::task<http::response> render_free_lesson_form(
     auto data = lesson_header_json(app, view.course, view.summary, lesson, viewer);
     data["may_change"] = rights_of(viewer, right::free_access).can_edit(id);
     data["subscription_code"] = error.empty() ? status.subscription_code.value_or("") : entered;
-    data["wrong"] = error;
+    data["form_error"] = error;
     if (request.query.get("done"))
         data["done"] = tr.text(msg("Saved."));
     const auto& code = status.subscription_code;
@@ -103,7 +103,8 @@ access_loss_question free_lesson_end_question(
         tr.text(msg("Stop offering for free")), back_path};
 }
 
-// A free lesson has no date, so those who wait only for that unlock it for good.
+// A free lesson ignores its unlock date. Counts the students who wait only for that date, and so would unlock the
+// lesson permanently.
 int count_students_gaining_if_free(db::transaction& tx, const course& course, std::int64_t lesson_id)
 {
     const auto media = load_media_catalog(tx, course);

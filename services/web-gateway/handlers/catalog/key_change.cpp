@@ -31,7 +31,8 @@ bool is_set_by_environment(const gateway& app, const course_settings& settings)
     }
 }
 
-// Includes the course of `desired`. Each update has a problem until it is verified.
+// Includes the course of `desired`. Each update starts with the problem "unavailable", which stays if time runs out
+// before it is verified.
 std::vector<key_update> list_key_updates(
     db::transaction& tx, const gateway& app, const visitor& viewer, const course_settings& desired)
 {
@@ -80,7 +81,7 @@ course_credentials credentials_of(const key_update& update)
     return out;
 }
 
-// Several of these run at once, and share `next`.
+// One of the concurrent workers of verify_all(). They share `next`, the index of the next update to verify.
 async::task<void> verify_remaining(course_checks& checks, std::vector<key_update>& updates, std::size_t& next,
     std::chrono::steady_clock::time_point until)
 {
@@ -170,7 +171,7 @@ http::response render_key_updates(
         data[update.problem ? "kept" : "saved"]["courses"].push_back(
             nlohmann::json{{"other_id", update.holder.course_id}, {"other_title", update.holder.course_title},
                 {"provider", update.holder.provider == key_provider::stepik ? "Stepik" : "Boomstream"},
-                {"why", update.problem ? tr.text(problem_message(*update.problem)) : std::string()}});
+                {"problem", update.problem ? tr.text(problem_message(*update.problem)) : std::string()}});
     return render_admin_page(app, viewer, "/admin/courses", "keys_changed", std::move(data));
 }
 

@@ -1,5 +1,5 @@
-// A person changes a key once for all courses that hold it from them. Each course verifies the new key, and keeps the
-// old one if that fails.
+// An author who uses the same API key in several courses changes it once for all of them. The new key is verified for
+// each course, and a course keeps the old one if that fails.
 #pragma once
 
 #include "handlers/catalog/credential_checks.hpp"

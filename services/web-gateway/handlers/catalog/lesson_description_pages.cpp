@@ -42,7 +42,7 @@ async::task<http::response> render_description_editor(
         return require_described_lesson(tx, request);
     });
     auto data = lesson_header_json(app, found.course, summary, found.lesson, viewer);
-    data.update({{"wrong", error}, {"description", error.empty() ? found.description : entered},
+    data.update({{"form_error", error}, {"description", error.empty() ? found.description : entered},
         {"description_html", markdown_to_html(found.description, 3)}});
     if (request.query.get("done"))
         data["done"] = app.pages.text(viewer.language, msg("Saved."));

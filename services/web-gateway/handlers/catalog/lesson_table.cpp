@@ -26,7 +26,7 @@ struct lesson_table_row
     std::vector<const media_part*> videos{};
     const media_part* least_ready = nullptr; // its status is the row's
     std::int64_t waiting_students = 0;
-    bool is_reported = false; // on Health
+    bool is_reported = false; // the Health page lists a problem of this lesson
     bool is_disabled = false; // Stepik hides all its tasks
     bool is_free = false;
     bool fails_for_visitors = false;
@@ -85,7 +85,7 @@ std::string_view video_badge_text(video_status status)
     return msg("Not checked");
 }
 
-// Red means that an earned video fails.
+// The badge is red only if students have earned the video and cannot watch it.
 nlohmann::json lesson_badge_json(const page_translator& tr, const lesson_table_row& row)
 {
     const auto* video = row.least_ready;
@@ -99,7 +99,7 @@ nlohmann::json lesson_badge_json(const page_translator& tr, const lesson_table_r
     return out;
 }
 
-// The template's section with the button that the row shows outside its menu.
+// The template key that selects the row's main button. The other actions are in its menu.
 const char* main_action_of(const lesson_table_row& row)
 {
     if (!row.least_ready)
@@ -150,7 +150,7 @@ std::string unlock_date_text(const page_translator& tr, const std::optional<base
                 : std::string();
 }
 
-// A first lesson has no previous one, and needs only the enrollment.
+// The course's first lesson has no previous one, so `with_previous` acts as `on_enrollment` there.
 courses::rule_kind effective_rule_kind(
     const media_catalog& media, const lesson& lesson, courses::rule_kind rule)
 {

@@ -27,7 +27,7 @@ struct lessons_tab_view
     lesson_table_view table;
     std::optional<course_health> sync_health{};
     std::optional<provider_health> provider{};
-    int unenrolled = 0;                 // with videos open
+    int unenrolled = 0;                 // students who have left the course and still have videos
     std::vector<setup_checklist> steps; // of this course, while they are shown
     subscription_status subscription{};
     std::vector<subscription_dependents> dependents{};
@@ -118,7 +118,7 @@ void add_course_notices(
     const page_translator tr(app.pages, viewer);
     const auto id = view.table.course.id;
     if (view.unenrolled > 0 && rights_of(viewer, right::students).can_view(id))
-        data["left"] = {
+        data["former_students"] = {
             {"sentence", unenrolled_summary(tr, view.unenrolled)}, {"path", unenrolled_page_path(id)}};
     data["problems"] = connection_problems(
         tr, view.table.course.state == course_state::paused ? std::nullopt : view.sync_health, view.provider);
@@ -164,7 +164,7 @@ async::task<http::response> render_lessons_tab(
         co_await app.db.snapshot([&](db::transaction& tx) { return read_lessons_tab(tx, app, viewer, id); });
     const page_translator tr(app.pages, viewer);
     auto data = course_header_json(app, view.table.course, view.table.summary, "lessons", viewer);
-    data["wrong"] = error;
+    data["form_error"] = error;
     if (const auto done = query.text("done")) {
         data["done"] = tr.text(lessons_tab_message(*done));
         if (*done == "connected_noted")

@@ -70,11 +70,11 @@ nlohmann::json outcome_counts_json(const media_plan& plan)
         {media_outcome::added, media_outcome::changed, media_outcome::unchanged, media_outcome::refused})
         out[std::string(to_string(outcome))] = std::count_if(
             plan.rows.begin(), plan.rows.end(), [&](const auto& r) { return r.outcome == outcome; });
-    std::set<std::pair<std::int64_t, int>> stay;
+    std::set<std::pair<std::int64_t, int>> written_parts;
     for (const auto& m : plan.to_write)
-        stay.emplace(m.lesson_id, m.part);
+        written_parts.emplace(m.lesson_id, m.part);
     out["removed"] = std::count_if(plan.to_remove.begin(), plan.to_remove.end(),
-        [&](const media_part& video) { return !stay.contains({video.lesson_id, video.part}); });
+        [&](const media_part& video) { return !written_parts.contains({video.lesson_id, video.part}); });
     out["changed_lessons"] = plan.changed_lessons;
     return out;
 }
@@ -107,8 +107,9 @@ media_rows_input parse_media_rows(const http::request& request)
     return out;
 }
 
-// Returns the videos that Boomstream lacks. The API cannot warn its caller that a group's buyers get what is added, so it adds
-// videos only to subscriptions that we have created.
+// Adds new videos to their subscriptions, and returns the videos that Boomstream does not know. It adds only to
+// subscriptions that we have created, because the API cannot warn its caller that all buyers of a group would get the
+// video.
 async::task<std::set<std::string>> prepare_videos(gateway& app, std::int64_t course_id,
     const std::vector<media_part>& rows, const std::function<bool(const media_catalog&)>& will_be_saved)
 {
@@ -142,15 +143,16 @@ async::task<http::response> put_media_rows(gateway& app, api_call& call, bool wh
         const auto course = require_course(tx, course_id, "course_id");
         lock_course(tx, course_id);
         require_etag_match(call.request, media_map_json(load_media_catalog(tx, course)));
-        const auto plan = put_media(tx, call.by, course, rows, {}, dry_run, whole_course, missing);
+        const auto plan =
+            put_media(tx, call.by, course, rows, /*whole_lesson=*/{}, dry_run, whole_course, missing);
         nlohmann::json out = outcome_counts_json(plan);
         out["dry_run"] = dry_run;
         out["rows"] = rows_report(rows, plan);
-        const auto bad = plan.first_refused();
-        if (!bad || dry_run)
+        const auto refused_index = plan.first_refused();
+        if (!refused_index || dry_run)
             return json_response(200, out);
         // One bad row rejects the whole change. The report lists all bad rows, so one correction is enough.
-        const auto first = error_at_row(*plan.rows[*bad].reason, "rows", *bad);
+        const auto first = error_at_row(*plan.rows[*refused_index].reason, "rows", *refused_index);
         out["error"] = first.slug();
         out["field"] = first.field();
         out["message"] = first.message();
@@ -188,10 +190,11 @@ async::task<http::response> put_lesson_media_route(gateway& app, api_call& call)
 
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         const auto course = require_course(tx, course_id, "course_id");
-        const auto plan = put_media(tx, call.by, course, parts, lesson_id, false, false, missing);
-        if (const auto bad = plan.first_refused()) {
-            const auto& reason = *plan.rows[*bad].reason;
-            throw reason.field() == "lesson_id" ? reason : error_at_row(reason, "parts", *bad);
+        const auto plan = put_media(
+            tx, call.by, course, parts, lesson_id, /*dry_run=*/false, /*whole_course=*/false, missing);
+        if (const auto refused_index = plan.first_refused()) {
+            const auto& reason = *plan.rows[*refused_index].reason;
+            throw reason.field() == "lesson_id" ? reason : error_at_row(reason, "parts", *refused_index);
         }
         if (removes_previous)
             remove_previous_videos(tx, call.by, course_id, lesson_id);
@@ -220,12 +223,12 @@ async::task<http::response> put_lesson_media_route(gateway& app, api_call& call)
 
 async::task<http::response> put_many_media_route(gateway& app, api_call& call)
 {
-    return put_media_rows(app, call, false);
+    return put_media_rows(app, call, /*whole_course=*/false);
 }
 
 async::task<http::response> replace_media_route(gateway& app, api_call& call)
 {
-    return put_media_rows(app, call, true);
+    return put_media_rows(app, call, /*whole_course=*/true);
 }
 
 async::task<http::response> put_subscription_route(gateway& app, api_call& call)

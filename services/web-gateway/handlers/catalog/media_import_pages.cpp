@@ -88,7 +88,8 @@ media_import_plan plan_media_import(const media_catalog& media, const media_tabl
             out.valid_rows.push_back(table.rows[i]);
             origin.push_back(i);
         }
-    out.plan = plan_media_changes(media, out.valid_rows, std::nullopt, true);
+    out.plan =
+        plan_media_changes(media, out.valid_rows, /*whole_lesson=*/std::nullopt, /*whole_course=*/true);
     out.errors = table.errors;
     out.outcomes.assign(table.rows.size(), media_outcome::refused);
     for (std::size_t i = 0; i < origin.size(); ++i) {
@@ -189,9 +190,9 @@ void sort_changes(
 
 void add_row_counts(nlohmann::json& data, const page_translator& tr, int unchanged)
 {
-    data["has_bad"] = !data["bad"].empty();
-    data["bad_count"] = tr.plural(msg("{n} row cannot be saved."), msg("{n} rows cannot be saved."),
-        static_cast<int>(data["bad"].size()));
+    data["has_invalid_rows"] = !data["invalid_rows"].empty();
+    data["invalid_row_count"] = tr.plural(msg("{n} row cannot be saved."), msg("{n} rows cannot be saved."),
+        static_cast<int>(data["invalid_rows"].size()));
     data["has_changes"] = !data["changes"].empty();
     if (unchanged > 0)
         data["unchanged"] =
@@ -201,12 +202,13 @@ void add_row_counts(nlohmann::json& data, const page_translator& tr, int unchang
 void add_student_counts(nlohmann::json& data, const page_translator& tr, const media_import_plan& import_plan)
 {
     if (import_plan.students_losing > 0)
-        data["losing"] = tr.plural(msg("Removing takes a video from {n} student at once."),
+        data["students_losing"] = tr.plural(msg("Removing takes a video from {n} student at once."),
             msg("Removing takes a video from {n} students at once."), import_plan.students_losing);
     if (import_plan.students_switching > 0)
-        data["switching"] = tr.plural(msg("{n} student will get another video in place of the current one."),
-            msg("{n} students will get another video in place of the current one."),
-            import_plan.students_switching);
+        data["students_switching"] =
+            tr.plural(msg("{n} student will get another video in place of the current one."),
+                msg("{n} students will get another video in place of the current one."),
+                import_plan.students_switching);
 }
 
 http::response render_media_diff(gateway& app, const visitor& viewer, const media_view& view,
@@ -222,8 +224,9 @@ http::response render_media_diff(gateway& app, const visitor& viewer, const medi
     data["media_path"] = path_of_media(view.course.id);
     data["table"] = text;
     data["mark"] = media_fingerprint(view.media);
-    data["understood"] = media_table_text(tr, preview.valid_rows); // by lesson ID: a title may move meanwhile
-    data["bad"] = nlohmann::json::array();
+    // By lesson ID, because a title may change before the save.
+    data["parsed_table"] = media_table_text(tr, preview.valid_rows);
+    data["invalid_rows"] = nlohmann::json::array();
     data["changes"] = nlohmann::json::array();
     int unchanged = 0;
     std::set<std::string_view> adding_effects;
@@ -238,7 +241,7 @@ http::response render_media_diff(gateway& app, const visitor& viewer, const medi
                 item["lesson_id"] = video.lesson_id;
                 item["code"] = video.boom_media;
             }
-            data["bad"].push_back(std::move(item));
+            data["invalid_rows"].push_back(std::move(item));
             continue;
         }
         listed_parts.emplace(video.lesson_id, video.part);
@@ -275,18 +278,18 @@ http::response render_media_diff(gateway& app, const visitor& viewer, const medi
                     {"outcome", tr.text(msg("removed"))}});
         }
     sort_changes(data, tr, view.media, removed_count > 0);
-    data["takes_away"] = removed_count > 0;
-    data["gone"] = tr.plural(msg("{n} course video is missing from the table."),
+    data["removes_videos"] = removed_count > 0;
+    data["omitted_count"] = tr.plural(msg("{n} course video is missing from the table."),
         msg("{n} course videos are missing from the table."), removed_count);
     data["may_add"] = preview.may_add && removed_count > 0;
-    data["not_added"] = preview.add_error.empty()
+    data["add_error"] = preview.add_error.empty()
                             ? std::string()
                             : translate_error(app.pages, viewer.language, preview.add_error);
-    data["exposing"] = exposure_warnings(tr, view, preview, at_boomstream);
+    data["exposure_warnings"] = exposure_warnings(tr, view, preview, at_boomstream);
     for (const auto effect : adding_effects)
-        data["exposing"].push_back({{"sentence", tr.text(effect)}});
+        data["exposure_warnings"].push_back({{"sentence", tr.text(effect)}});
     data["adds_to_subscription"] = !adding_effects.empty();
-    data["unused"] = unused_columns_text(tr, table);
+    data["unused_columns"] = unused_columns_text(tr, table);
     add_row_counts(data, tr, unchanged);
     add_student_counts(data, tr, preview);
     data["may_save"] = preview.may_save && !preview.plan.changed_lessons.empty();
@@ -295,7 +298,7 @@ http::response render_media_diff(gateway& app, const visitor& viewer, const medi
         app, viewer, courses_path, "media_change", std::move(data), preview.may_save ? 200 : 422);
 }
 
-// Pasted, or a file.
+// The import form. Its table is either pasted or uploaded as a file.
 struct media_table_input
 {
     bool saves = false; // otherwise it asks for the preview
@@ -335,7 +338,8 @@ enum class save_outcome
 
 } // namespace
 
-// Throws input::table_error.
+// Adds the table's new videos to their Boomstream subscriptions, unless the table cannot be saved or the map has
+// changed since the preview. Throws input::table_error.
 async::task<void> add_previewed_videos(gateway& app, std::int64_t course_id, const media_table_input& sent)
 {
     media_view view;
@@ -425,7 +429,8 @@ async::task<http::response> media_import_form(gateway& app, http::request& reque
             if (media_fingerprint(media) != sent.fingerprint)
                 return save_outcome::conflict;
             const auto p = plan_media_import(media, read_media_table(sent.text, media));
-            if (!p.may_save || put_media(tx, by, course, p.valid_rows, std::nullopt, false, sent.replaces_all)
+            if (!p.may_save || put_media(tx, by, course, p.valid_rows, /*whole_lesson=*/std::nullopt,
+                                   /*dry_run=*/false, sent.replaces_all)
                                    .first_refused())
                 return save_outcome::not_savable;
             return save_outcome::done;

@@ -94,7 +94,7 @@ http::response render_rule_form(gateway& app, const visitor& viewer, const rules
 {
     auto data = course_header_json(app, view.course, view.summary, "lessons", viewer);
     data["back_path"] = path_of_rule_place(view.course.id, view.media, entered, "");
-    data["wrong"] = error;
+    data["form_error"] = error;
     add_rule_form_data(data, page_translator(app.pages, viewer), view, entered, rights_of(viewer));
     return render_admin_page(
         app, viewer, courses_path, "course_rule", std::move(data), error.empty() ? 200 : 422);
@@ -105,9 +105,11 @@ void lock_lessons_unlocked_by_rule(
     db::transaction& tx, const actor& by, std::int64_t course_id, const rule_input& entered)
 {
     lock_course(tx, course_id);
-    const auto v = load_rules_view(tx, course_id);
-    const auto after = replace_rule(v.rules, entered.scope, entered.scope_id, entered.rule);
-    lock_lessons(tx, by, course_id, compute_rule_impact(tx, v.course, v.media, v.rules, after, false, 0));
+    const auto stored = load_rules_view(tx, course_id);
+    const auto after = replace_rule(stored.rules, entered.scope, entered.scope_id, entered.rule);
+    lock_lessons(tx, by, course_id,
+        compute_rule_impact(
+            tx, stored.course, stored.media, stored.rules, after, /*sees_everybody=*/false, /*limit=*/0));
 }
 
 http::response render_rule_impact(gateway& app, const visitor& viewer, const rules_view& view,
@@ -251,9 +253,9 @@ async::task<http::response> rule_impact_route(gateway& app, api_call& call)
     const auto rule = name ? std::optional(validate_rule(id, scope, scope_id, *name, days)) : std::nullopt;
     site::contact_links links;
     const auto gains = co_await app.db.snapshot([&](db::transaction& tx) {
-        const auto v = load_rules_view(tx, id);
-        auto impact = compute_rule_impact(tx, v.course, v.media, v.rules,
-            replace_rule(v.rules, scope, validated_id, rule), call.staff.rights.sees_all,
+        const auto stored = load_rules_view(tx, id);
+        auto impact = compute_rule_impact(tx, stored.course, stored.media, stored.rules,
+            replace_rule(stored.rules, scope, validated_id, rule), call.staff.rights.sees_all,
             visible_names_limit(call.viewer, id));
         links = {tx, call.viewer, impact.people, &affected_person::user_id};
         return impact;

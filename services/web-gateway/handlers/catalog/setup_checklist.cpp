@@ -28,11 +28,11 @@ struct checklist_step
 };
 
 checklist_step connection_step(const page_translator& tr, const course& course,
-    const std::optional<course_health>& reading, const probe_status& test)
+    const std::optional<course_health>& sync_health, const probe_status& test)
 {
     const auto keys_path = "/admin/courses/connect?course=" + std::to_string(course.id);
-    if (reading && reading->token_state != stepik_token_state::ok &&
-        reading->token_state != stepik_token_state::unknown)
+    if (sync_health && sync_health->token_state != stepik_token_state::ok &&
+        sync_health->token_state != stepik_token_state::unknown)
         return {tr.text(msg("Stepik rejected the API keys")), keys_path, msg("Check API keys")};
     if (!course.has_boomstream_key)
         return {tr.text(msg("The Boomstream API key is missing")), keys_path, msg("Add API key")};
@@ -79,7 +79,7 @@ checklist_step subscription_checklist_step(
     return out;
 }
 
-// We do not read the lessons' texts, so the step is done when a student comes by a link.
+// We cannot see whether the links are in the lessons on Stepik, so the step is done when a student has opened one.
 checklist_step links_checklist_step(
     const page_translator& tr, const std::string& path, const setup_checklist& checklist)
 {
@@ -125,11 +125,11 @@ checklist_step connected_students_step(
 } // namespace
 
 nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& app, const course& course,
-    const setup_checklist& steps, const std::optional<course_health>& reading)
+    const setup_checklist& steps, const std::optional<course_health>& sync_health)
 {
     const auto path = "/admin/courses/" + std::to_string(course.id);
     std::vector<checklist_step> all;
-    all.push_back(connection_step(tr, course, reading, steps.last_probe));
+    all.push_back(connection_step(tr, course, sync_health, steps.last_probe));
     all.push_back(videos_checklist_step(tr, path, steps));
     if (steps.subscription.needs_attention())
         all.push_back(subscription_checklist_step(tr, path, steps.subscription));
@@ -137,7 +137,7 @@ nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& ap
     if (steps.lacks_school_name)
         all.push_back({tr.text(msg("Students see “Coursegate” instead of the name of your school")),
             "/admin/school", msg("Set school name")});
-    if (reading && reading->grade_book_plan)
+    if (sync_health && sync_health->grade_book_plan)
         all.push_back(connected_students_step(tr, path, steps.students, app.urls.has_stepik_sign_in));
     else if (!app.urls.has_stepik_sign_in)
         all.push_back(students_checklist_step(tr, steps));
@@ -150,14 +150,14 @@ nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& ap
         std::count_if(all.begin(), all.end(), [](const checklist_step& s) { return !s.is_done; });
     if (left == 0)
         return nullptr;
-    const auto waits = [](const checklist_step& s) { return !s.is_done && !s.action.empty(); };
+    const auto needs_action = [](const checklist_step& s) { return !s.is_done && !s.action.empty(); };
     auto next = std::find_if(
-        all.begin(), all.end(), [&](const checklist_step& s) { return waits(s) && !s.is_begun; });
+        all.begin(), all.end(), [&](const checklist_step& s) { return needs_action(s) && !s.is_begun; });
     if (next == all.end())
-        next = std::find_if(all.begin(), all.end(), waits);
+        next = std::find_if(all.begin(), all.end(), needs_action);
 
     nlohmann::json out;
-    out["steps_of"] = course.name();
+    out["course_name"] = course.name();
     out["has_critical_step"] = std::ranges::any_of(all, &checklist_step::is_critical);
     out["course_path"] = path;
     out["steps_left"] = tr.plural(msg("{n} step to go"), msg("{n} steps to go"), left);
@@ -167,9 +167,9 @@ nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& ap
         item["sentence"] = step->sentence;
         item["path"] = step->path;
         item["is_done"] = step->is_done;
-        item["is_grave"] = step->is_critical;
-        if (waits(*step))
-            item["action"] = {{"words", tr.text(step->action)}, {"is_next", step == next},
+        item["is_critical"] = step->is_critical;
+        if (needs_action(*step))
+            item["action"] = {{"label", tr.text(step->action)}, {"is_next", step == next},
                 {"consent", step->consent}, {"hint", step->hint}};
         out["steps"].push_back(std::move(item));
     }

@@ -18,7 +18,7 @@ namespace coursegate::web_gateway {
 
 // For templates/setup_checklist.part.html; null when nothing is left to do.
 nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& app, const course& course,
-    const setup_checklist& steps, const std::optional<course_health>& reading);
+    const setup_checklist& steps, const std::optional<course_health>& sync_health);
 
 // POST /admin/courses/{course_id}/setup-checklist: hides the list.
 async::task<http::response> dismiss_checklist_form(

@@ -15,7 +15,7 @@ namespace {
 // With the calls before it, this fits into the lease of a request.
 constexpr std::chrono::seconds max_time_for_adding{15};
 
-// The response of ppv/create has an unknown shape, so only the name and the type in the list count.
+// The response of Boomstream's ppv/create is undocumented, so we find the new subscription in the list by its name.
 async::task<next_attempt> create_or_find(gateway& app, base::secret api_key, subscription_request& request)
 {
     const auto all = co_await app.checks.boomstream.list_subscriptions(api_key);
@@ -31,7 +31,8 @@ async::task<next_attempt> create_or_find(gateway& app, base::secret api_key, sub
     }
     if (std::ranges::any_of(
             all.subscriptions, [](const auto& subscription) { return subscription.name.empty(); }))
-        co_return next_attempt::never; // we could not recognise ours
+        co_return next_attempt::
+            never; // the list has no names, so we could not find the new subscription in it
     if (request.is_sent)
         co_return next_attempt::later;
 

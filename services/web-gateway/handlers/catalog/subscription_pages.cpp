@@ -57,7 +57,8 @@ subscription_change plan_change(
     return plan_subscription_change(media, code, reported.kind, listed);
 }
 
-// The videos of a deleted subscription move to the new one, even if it was single.
+// Forgets the types of subscriptions that were deleted in Boomstream, so that their videos move to the new one even if
+// the type was single.
 void forget_missing_subscriptions(media_catalog& media, const std::vector<std::string>& missing)
 {
     for (const auto& code : missing)
@@ -91,8 +92,8 @@ void change_subscription(
         !obstacle.empty())
         throw unsuitable_subscription_error(obstacle);
     // A default that the environment gives would come back at the next start.
-    const auto& given = app.environment_course;
-    if (!given || given->id != course.id || !given->default_subscription) {
+    const auto& from_env = app.environment_course;
+    if (!from_env || from_env->id != course.id || !from_env->default_subscription) {
         course_settings changed;
         changed.id = course.id;
         changed.default_subscription = std::optional(requested_change.code);
@@ -105,10 +106,10 @@ nlohmann::json change_preview(
     const page_translator& tr, const media_view& view, const change_request& requested_change)
 {
     const auto change = plan_change(view.media, requested_change.code, requested_change.reported);
-    const auto obstacle = subscription_change_error(change, view.course, false);
+    const auto obstacle = subscription_change_error(change, view.course, /*is_confirmed=*/false);
     nlohmann::json out;
     out["blocked_reason"] = obstacle.empty() ? std::string() : tr.text(obstacle);
-    out["is_possible"] = subscription_change_error(change, view.course, true).empty();
+    out["is_possible"] = subscription_change_error(change, view.course, /*is_confirmed=*/true).empty();
     out["missing"] = nlohmann::json::array();
     if (change.missing && change.kind != subscription_type::group)
         for (const auto& m : *change.missing)
@@ -225,12 +226,12 @@ async::task<http::response> subscription_form(gateway& app, http::request& reque
         if (saves)
             co_await app.db.transact(save);
     };
-    const auto wrong = co_await catch_form_error_text(app.pages, viewer, work());
-    if (saves && wrong.empty())
+    const auto error_text = co_await catch_form_error_text(app.pages, viewer, work());
+    if (saves && error_text.empty())
         co_return http::response::redirect(path_of_subscription(change.course_id));
     card["subscription_code"] = entered;
     card["offers_change"] = true;
-    data["wrong"] = wrong;
+    data["form_error"] = error_text;
     const bool is_preview = !saves && !change.code.empty(); // it succeeds whatever Boomstream says
     co_return render_admin_page(
         app, viewer, "/admin/courses", "course_settings", std::move(data), is_preview ? 200 : 422);

@@ -52,7 +52,7 @@ course_transfer require_transfer(db::transaction& tx, const transfer_acceptance&
     return std::move(*found);
 }
 
-// A video that the current key cannot play either says nothing about the new one.
+// The videos that the recipient's key must see. Those that do not play with the current key either are left out.
 media_catalog load_working_videos(db::transaction& tx, std::int64_t course_id)
 {
     auto out = load_media_catalog(tx, require_course(tx, course_id, "course_id"));
@@ -78,11 +78,11 @@ async::task<void> verify_recipient_keys(gateway& app, transfer_acceptance& accep
     keys.stepik.client_secret = *acceptance.entered.stepik_client_secret;
     keys.boomstream_api_key = *acceptance.entered.boomstream_api_key;
     keys.subscription = media->default_subscription;
-    const auto tried = co_await verify_credentials(app.checks, keys);
-    for (const auto problem : tried.problems)
+    const auto verification = co_await verify_credentials(app.checks, keys);
+    for (const auto problem : verification.problems)
         if (probe::severity_of(problem) != problem_severity::warning)
             throw validation_error("course_id", problem_message(problem));
-    if (!tried.is_managed)
+    if (!verification.is_managed)
         throw validation_error("stepik_client_id",
             msg("Stepik could not confirm that you own this course. Create the application as the owner or "
                 "an administrator of the course on Stepik."));
@@ -114,7 +114,8 @@ void accept_transfer(
     complete_transfer(tx, app.keys, by, offer, acceptance.recipient, acceptance.entered);
 }
 
-// The members who keep their permissions. Those of a seller end with the former author's role.
+// The members who keep their permissions. Sales permissions are left out, because they end with the former author's
+// role.
 nlohmann::json remaining_team_json(
     db::transaction& tx, const page_translator& tr, std::int64_t course_id, const base::uuid& recipient)
 {
@@ -134,7 +135,7 @@ async::task<http::response> render_acceptance(
 {
     const page_translator tr(app.pages, viewer);
     const auto data = co_await app.db.snapshot([&](db::transaction& tx) {
-        nlohmann::json out{{"wrong", error_text}, {"account", *tr.seen_by.name}};
+        nlohmann::json out{{"form_error", error_text}, {"account", *tr.page_reader.name}};
         if (const auto offer = find_transfer(tx, course_id, viewer.user_id)) {
             const auto obstacle = transfer_obstacle(tx, course_id, offer->author_id);
             out["offer"] = {{"course_id", course_id},
@@ -146,7 +147,7 @@ async::task<http::response> render_acceptance(
         }
         return out;
     });
-    co_return app.pages.render("accept_transfer", data, tr.seen_by,
+    co_return app.pages.render("accept_transfer", data, tr.page_reader,
         !data.contains("offer") ? 404
         : error_text.empty()    ? 200
                                 : 422);
@@ -163,29 +164,29 @@ async::task<http::response> transfer_acceptance_page(
 async::task<http::response> accept_transfer_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    auto elsewhere = co_await redirect_if_delegated_session(app, viewer, request.path);
-    if (elsewhere)
-        co_return std::move(*elsewhere);
+    auto redirect = co_await redirect_if_delegated_session(app, viewer, request.path);
+    if (redirect)
+        co_return std::move(*redirect);
     const auto by = viewer.as_actor(request);
     auto work = [&]() -> async::task<void> {
-        auto asked = parse_acceptance(submitted_form(request), request, viewer.user_id);
-        co_await verify_recipient_keys(app, asked);
-        co_await app.db.transact([&](db::transaction& tx) { accept_transfer(tx, app, by, asked); });
+        auto accepted = parse_acceptance(submitted_form(request), request, viewer.user_id);
+        co_await verify_recipient_keys(app, accepted);
+        co_await app.db.transact([&](db::transaction& tx) { accept_transfer(tx, app, by, accepted); });
     };
-    auto wrong = co_await catch_form_error_text(app.pages, viewer, work());
-    if (wrong.empty())
+    auto error_text = co_await catch_form_error_text(app.pages, viewer, work());
+    if (error_text.empty())
         co_return http::response::redirect(path_of_course(id) + "?done=connected");
-    co_return co_await render_acceptance(app, viewer, id, std::move(wrong));
+    co_return co_await render_acceptance(app, viewer, id, std::move(error_text));
 }
 
 async::task<http::response> accept_transfer_route(gateway& app, api_call& call)
 {
-    auto asked =
+    auto accepted =
         parse_acceptance(body_reader(call.request), call.request, call.user_id.value_or(base::uuid{}));
-    co_await verify_recipient_keys(app, asked);
+    co_await verify_recipient_keys(app, accepted);
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
-        accept_transfer(tx, app, call.by, asked);
-        return json_response(200, json_of(require_course(tx, asked.entered.id, "course_id")));
+        accept_transfer(tx, app, call.by, accepted);
+        return json_response(200, json_of(require_course(tx, accepted.entered.id, "course_id")));
     });
 }
 

@@ -2,7 +2,7 @@
 // If Boomstream fails or is slow, the remaining videos are saved unchecked, and their status tells the author.
 //
 // All three refuse a code that Boomstream does not know. The form and the table add a new video to its
-// subscription, and the API does not.
+// subscription, while the API adds only to subscriptions that we have created.
 #pragma once
 
 #include "handlers/catalog/media_view.hpp"

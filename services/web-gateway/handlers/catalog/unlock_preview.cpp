@@ -82,7 +82,7 @@ std::size_t visible_names_limit(const visitor& viewer, std::int64_t course_id)
 void add_impact_data(nlohmann::json& data, const page_translator& tr, const media_catalog& media,
     const rule_impact& gains, const site::contact_links& links, bool names_people)
 {
-    data["nobody"] = gains.people_count == 0;
+    data["nobody_gains"] = gains.people_count == 0;
     data["total"] = tr.plural(msg("{n} person would get access immediately."),
         msg("{n} people would get access immediately."), gains.people_count);
     if (gains.unenrolled_count > 0)

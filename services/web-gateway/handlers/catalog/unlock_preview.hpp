@@ -39,8 +39,9 @@ void add_impact_data(nlohmann::json& data, const page_translator& tr, const medi
 // The same for the API.
 nlohmann::json impact_json(const rule_impact& gains, const site::contact_links& links);
 
-// Unlocked lessons stay unlocked, so an author who corrects a mistake is offered to lock what it has unlocked. These
-// make the offer, read the answer and act on it. The last two throw `request_error` naming "lock_unlocked".
+// A new rule or date does not lock what is already unlocked, so an author who corrects a mistake gets a checkbox that
+// does. These functions show the checkbox, read it, and lock the lessons. The last two throw `request_error` naming
+// "lock_unlocked".
 void add_lock_offer(nlohmann::json& data, const page_translator& tr, const visitor& viewer,
     std::int64_t course_id, const rule_impact& impact);
 bool read_lock_option(site::form& submitted, const visitor& viewer, std::int64_t course_id);

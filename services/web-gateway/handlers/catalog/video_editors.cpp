@@ -28,6 +28,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr int max_part_number = 99;
+constexpr int new_part = 0; // in the form, this part number adds a video to the lesson
 
 std::string part_field_name(int part)
 {
@@ -66,7 +67,7 @@ nlohmann::json video_fields_json(const page_translator& tr, const media_view& vi
         out["fields"].push_back(picker(video.part));
         out["fields"].back()["current"] = {{"code", video.boom_media}, {"name", video_caption(view, video)}};
     }
-    out[parts > 0 ? "additional" : "fields"].push_back(picker(0));
+    out[parts > 0 ? "additional" : "fields"].push_back(picker(new_part));
     const auto proposed = match_videos_by_title(view.media, available.videos);
     const auto found = proposed.find(edited.lesson_id);
     out["is_found"] = found != proposed.end() && edited.error.empty();
@@ -84,7 +85,7 @@ async::task<http::response> render_lesson_videos(
     const auto& lesson = require_course_lesson(view, edited.lesson_id);
     const page_translator tr(app.pages, viewer);
     auto data = lesson_header_json(app, view.course, view.summary, lesson, viewer);
-    data["wrong"] = edited.error;
+    data["form_error"] = edited.error;
     for (const auto& video : view.media.existing)
         if (video.lesson_id == lesson.id)
             data["videos"].push_back({{"caption", video_caption(view, video)}, {"code", video.boom_media},
@@ -173,13 +174,13 @@ std::vector<media_part> desired_parts(const media_catalog& media, const lesson_v
         if (video.lesson_id != entered.lesson_id)
             continue;
         last = std::max(last, video.part);
-        const auto params = entered.codes.find(video.part);
-        if (params == entered.codes.end() || params->second == video.boom_media)
+        const auto wanted = entered.codes.find(video.part);
+        if (wanted == entered.codes.end() || wanted->second == video.boom_media)
             out.push_back(video);
-        else if (!params->second.empty())
-            out.push_back(make_part(video.part, params->second));
+        else if (!wanted->second.empty())
+            out.push_back(make_part(video.part, wanted->second));
     }
-    if (const auto more = entered.codes.find(0); more != entered.codes.end() && !more->second.empty())
+    if (const auto more = entered.codes.find(new_part); more != entered.codes.end() && !more->second.empty())
         out.push_back(make_part(last + 1, more->second));
     return out;
 }
@@ -233,7 +234,7 @@ http::response render_media_import(gateway& app, const visitor& viewer, const me
 {
     auto data = course_header_json(app, view.course, view.summary, "lessons", viewer);
     data["media_path"] = path_of_media(view.course.id);
-    data["wrong"] = error;
+    data["form_error"] = error;
     data["table"] =
         table.empty() ? media_table_text(page_translator(app.pages, viewer), view.media.existing) : table;
     return render_admin_page(
@@ -295,8 +296,8 @@ async::task<http::response> media_lesson_form(gateway& app, http::request& reque
             const auto course = require_course(tx, id, "course");
             lock_course(tx, id);
             const auto rows = desired_parts(load_media_catalog(tx, course), params, subscriptions);
-            const auto plan =
-                put_media(tx, by, course, rows, params.lesson_id, false, false, unlisted.missing);
+            const auto plan = put_media(tx, by, course, rows, params.lesson_id, /*dry_run=*/false,
+                /*whole_course=*/false, unlisted.missing);
             if (const auto bad = plan.first_refused())
                 error_text = record_refused_video(
                     app, viewer, view, params, rows[*bad].boom_media, *plan.rows[*bad].reason);

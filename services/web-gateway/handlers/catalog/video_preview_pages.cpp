@@ -21,7 +21,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Who says that a preview has played.
+// What confirms that a preview has played: a report of the player, the author who saw it play without a report, or the
+// author who saw it play in a separate window.
 BOOST_DEFINE_ENUM_CLASS(playback_witness, player, author, window)
 
 constexpr std::chrono::minutes max_preview_wait{1};

@@ -36,7 +36,7 @@ async::task<void> add_to_subscription(gateway& app, const actor& by, const media
         [&](db::transaction& tx) { record_added_to_subscription(tx, by, view.course.id, *video); });
 }
 
-// Never empty.
+// The ticked lessons, or else the one in the field `lesson`. Never empty.
 std::vector<std::int64_t> named_lessons(form& sent)
 {
     std::vector<std::int64_t> out;

@@ -126,27 +126,27 @@ async::task<http::response> media_choice_page(gateway& app, http::request& reque
     auto data = course_header_json(app, view.course, view.summary, "lessons", viewer);
     data["media_path"] = path_of_media(id);
     if (!view.api_key)
-        data["wrong"] = tr.text(msg("This course has no Boomstream API key yet."));
+        data["form_error"] = tr.text(msg("This course has no Boomstream API key yet."));
     else if (found.videos.empty())
-        data["wrong"] = tr.text(found.problem ? problem_message(*found.problem)
-                                              : msg("No videos found in this Boomstream project."));
-    video_options all(view.media, found.videos);
+        data["form_error"] = tr.text(found.problem ? problem_message(*found.problem)
+                                                   : msg("No videos found in this Boomstream project."));
+    video_options options(view.media, found.videos);
     auto& modules = data["modules"] = nlohmann::json::array();
     std::size_t lesson_count = 0;
     std::size_t without_video_count = 0;
     for (const auto& lesson : view.media.structure) {
         if (lesson.is_removed || ++lesson_count > max_lessons_per_form)
             continue;
-        without_video_count += !all.has_video(lesson.id);
+        without_video_count += !options.has_video(lesson.id);
         nlohmann::json item;
         item["field"] = lesson_field_name(lesson.id);
         item["lesson_title"] = numbered_lesson_title(lesson);
-        const auto* video = all.video_of(lesson.id);
+        const auto* video = options.video_of(lesson.id);
         item["poster"] = video ? video->poster : "";
         item["badge"] = video_badge_json(tr, video);
-        item["videos"] = all.options_for(lesson.id);
-        item["is_found"] = all.is_matched(lesson.id);
-        item["is_missing"] = !all.is_matched(lesson.id) && !all.has_video(lesson.id);
+        item["videos"] = options.options_for(lesson.id);
+        item["is_found"] = options.is_matched(lesson.id);
+        item["is_missing"] = !options.is_matched(lesson.id) && !options.has_video(lesson.id);
         if (modules.empty() || modules.back()["module_id"] != lesson.module_id)
             modules.push_back(
                 {{"module_id", lesson.module_id}, {"module_title", numbered_module_title(lesson)}});
@@ -154,8 +154,8 @@ async::task<http::response> media_choice_page(gateway& app, http::request& reque
     }
     data["may_choose"] = !found.videos.empty() && lesson_count > 0;
     data["found"] = tr.text(msg("Matched by title: {found} of {all}."),
-        {{"found", std::to_string(all.matched_count())}, {"all", std::to_string(without_video_count)}});
-    data["any_without"] = without_video_count > 0;
+        {{"found", std::to_string(options.matched_count())}, {"all", std::to_string(without_video_count)}});
+    data["has_lessons_without_video"] = without_video_count > 0;
     co_return render_admin_page(app, viewer, "/admin/courses", "video_selection", std::move(data));
 }
 

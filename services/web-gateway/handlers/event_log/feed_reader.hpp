@@ -40,7 +40,7 @@ feed_item_ptr parse_feed_item(const feed_row& row);
 // What one stream wants to see.
 struct feed_filter
 {
-    // these courses; nothing: all, and events without a course
+    // The courses that the reader may see. Nullopt: all courses, and also events without a course.
     std::optional<std::vector<std::int64_t>> visible_courses{};
     std::optional<std::int64_t> course_id{};
     std::set<std::string> types{}; // empty: all
@@ -67,7 +67,7 @@ public:
 
         feed_filter filter;
         std::deque<feed_item_ptr> items;
-        async::signal arrived; // set with each item, and when cut
+        async::signal arrived; // set with each item, and on overflow
         bool is_overflowed = false;
     };
     static constexpr std::size_t max_buffered = 1000;

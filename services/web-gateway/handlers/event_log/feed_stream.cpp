@@ -83,11 +83,11 @@ async::task<void> send_live(client_stream& stream)
 {
     const auto executor = co_await async::this_executor();
     const auto follower = std::make_shared<feed_reader::follower>(executor, stream.filter);
-    const feed_reader::scoped_follower seat(stream.app.feed, follower, stream.from.after);
+    const feed_reader::scoped_follower attachment(stream.app.feed, follower, stream.from.after);
 
     // Read from the table what the shared reader handed to other followers while this client caught up.
-    if (stream.from.after < seat.reader_at) {
-        const bool is_connected = co_await send_backlog(stream, seat.reader_at);
+    if (stream.from.after < attachment.reader_at) {
+        const bool is_connected = co_await send_backlog(stream, attachment.reader_at);
         if (!is_connected)
             co_return;
     }

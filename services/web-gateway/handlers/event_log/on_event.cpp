@@ -9,8 +9,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// What happens to one lesson is four events within some milliseconds. They are written together, and not while the student waits
-// for the daemons that these events are for.
+// Unlocking one lesson emits four events within milliseconds. This pause puts them into one write, after the daemons
+// for which the student is waiting have had the database.
 constexpr std::chrono::milliseconds write_batch_window{25};
 constexpr std::size_t max_events_per_batch = 200;
 
@@ -33,7 +33,7 @@ std::optional<base::uuid> optional_uuid_field(const nlohmann::json& data, const 
     return *id;
 }
 
-// An author may have noted these Stepik ids before their owners enrolled. Idempotent.
+// A Stepik ID that an author entered before its owner enrolled takes effect with the enrollment. Idempotent.
 void apply_enrollment_events(db::transaction& tx, const std::vector<feed_record>& all)
 {
     std::vector<std::int64_t> enrolled;

@@ -13,12 +13,11 @@
 
 namespace coursegate::web_gateway {
 
-// Takes one message at a time and writes many at once: what arrives while a transaction is under way goes
-// into the next one, together. This handler sees every event of the system; a commit for each would be its
-// limit.
+// Appends the events in batches: what arrives during one transaction goes into the next. This handler sees every event
+// of the system, so a commit for each would limit the throughput.
 //
-// Crash before COMMIT: the messages were not acked and come again. After it: they come again too, and
-// event_id absorbs them. No inbox row is needed, the log itself is one.
+// After a crash, the unacknowledged messages are redelivered. The log's unique event_id drops duplicates, so no inbox
+// row is needed.
 class on_event
 {
 public:

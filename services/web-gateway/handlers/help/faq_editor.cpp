@@ -17,7 +17,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// The answers hold for every school.
+// Entries that the editor offers to add. Their answers are true for any school.
 constexpr auto suggested_faq = std::to_array<std::pair<std::string_view, std::string_view>>({
     {msg("I passed a lesson. Why is its video still locked?"),
         msg("A video unlocks a few minutes after you solve the last task. On the home page, you can see "
@@ -109,7 +109,8 @@ async::task<http::response> faq_form(gateway& app, http::request& request, const
     const auto editor = staff_member_of(viewer);
     const auto error =
         co_await catch_form_error_text(app.pages, viewer, app.db.transact([&](db::transaction& tx) {
-            faq_entries_of(tx, editor, entered.list); // rejects a list that the redirect must not name
+            // Throws for an unknown list, which would otherwise end up in the redirect.
+            faq_entries_of(tx, editor, entered.list);
             if (entered.entry_id.is_nil())
                 add_faq_entry(tx, by, editor, entered);
             else if (removes)

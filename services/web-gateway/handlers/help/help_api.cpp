@@ -135,12 +135,12 @@ async::task<http::response> question_route(gateway& app, api_call& call)
 
 async::task<http::response> answer_question_route(gateway& app, api_call& call)
 {
-    return answer_or_close(app, call, true);
+    return answer_or_close(app, call, /*has_text=*/true);
 }
 
 async::task<http::response> close_question_route(gateway& app, api_call& call)
 {
-    return answer_or_close(app, call, false);
+    return answer_or_close(app, call, /*has_text=*/false);
 }
 
 async::task<http::response> own_questions_route(gateway& app, http::request& request, const visitor& viewer)

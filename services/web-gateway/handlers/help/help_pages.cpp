@@ -31,7 +31,7 @@ http::response render_help(gateway& app, const http::request& request, const vis
     return app.pages.render(page, data, help_reader(request, viewer), status);
 }
 
-// What a form comes back with.
+// The submitted form, which is shown again if it has an error.
 struct question_input
 {
     std::string text{};
@@ -63,7 +63,7 @@ async::task<http::response> render_ask_page(
             lesson_title = find_own_lesson_title(tx, viewer.user_id, course_id, *lesson_id);
         return list_question_courses(tx, viewer.user_id, course_id);
     });
-    nlohmann::json data{{"is_unclear", courses.size() > 1}, {"to_school", entered.course == 0}};
+    nlohmann::json data{{"must_choose_course", courses.size() > 1}, {"to_school", entered.course == 0}};
     for (const auto& c : courses)
         data["courses"].push_back(
             {{"id", c.course_id}, {"title", c.title}, {"chosen", entered.course == c.course_id}});
@@ -87,7 +87,8 @@ async::task<http::response> render_own_question(
     co_return render_question_form(app, request, viewer, "own_question", std::move(data), entered);
 }
 
-// Fills `entered`, and returns the question's page unless that has an error. A form that is sent twice is stored once.
+// Stores the message, and returns a redirect to the conversation. If the form is rejected, `entered.error` says why,
+// and the caller ignores the response. A form that is sent twice is stored once.
 async::task<http::response> send_question(gateway& app, const http::request& request, const visitor& viewer,
     std::optional<base::uuid> continued_question, question_input& entered)
 {
@@ -99,7 +100,7 @@ async::task<http::response> send_question(gateway& app, const http::request& req
         entered.lesson = submitted.id("lesson");
     if (submitted.text_if_sent("homework"))
         entered.homework = submitted.id("homework");
-    const auto once_only = form_idempotency_key(viewer, request, submitted);
+    const auto idempotency = form_idempotency_key(viewer, request, submitted);
     submitted.reject_unread_fields();
     const new_question params{viewer.user_id, continued_question,
         entered.course == 0 ? std::nullopt : entered.course, "", entered.text, entered.lesson,
@@ -108,7 +109,7 @@ async::task<http::response> send_question(gateway& app, const http::request& req
     entered.error =
         co_await catch_form_error_text(app.pages, viewer, app.db.transact([&](db::transaction& tx) {
             const auto ask = [&] { return stored_response{201, base::to_string(ask_question(tx, params))}; };
-            id = run_idempotent(tx, app.keys, once_only, ask).body;
+            id = run_idempotent(tx, app.keys, idempotency, ask).body;
         }));
     // The app's script follows no redirect: it shows the page that Location names.
     auto out = http::response::redirect("/help/questions/" + id);
@@ -140,8 +141,8 @@ async::task<http::response> help_page(gateway& app, http::request& request, cons
 
 async::task<http::response> ask_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const question_input nothing;
-    co_return co_await render_ask_page(app, request, viewer, nothing);
+    const question_input empty_form;
+    co_return co_await render_ask_page(app, request, viewer, empty_form);
 }
 
 async::task<http::response> ask_form(gateway& app, http::request& request, const visitor& viewer)
@@ -155,8 +156,8 @@ async::task<http::response> ask_form(gateway& app, http::request& request, const
 
 async::task<http::response> own_question_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const question_input nothing;
-    co_return co_await render_own_question(app, request, viewer, nothing);
+    const question_input empty_form;
+    co_return co_await render_own_question(app, request, viewer, empty_form);
 }
 
 async::task<http::response> follow_up_form(gateway& app, http::request& request, const visitor& viewer)

@@ -47,9 +47,9 @@ remedy_button remedy_button_of(
     case access_remedy::none:
         break;
     case access_remedy::preview:
-        return {msg("Preview"), right::course, lesson_url + "/preview", true};
+        return {msg("Preview"), right::course, lesson_url + "/preview", /*is_form=*/true};
     case access_remedy::unlock:
-        return {msg("Unlock lesson"), right::students, student_url + "/lessons", true,
+        return {msg("Unlock lesson"), right::students, student_url + "/lessons", /*is_form=*/true,
             {{"course", course_id}, {"lesson-" + lesson_id, "on"}, {"what", "open"},
                 {"reason", tr.text(msg("in reply to a question"))},
                 {"once", base::to_string(base::new_uuid())}}};
@@ -59,13 +59,13 @@ remedy_button remedy_button_of(
     case access_remedy::reopen_course:
         return {msg("Reopen course"), right::students, student_url + "/courses/" + course_id + "/closure"};
     case access_remedy::allow_devices:
-        return {msg("Allow more devices"), right::students, "/admin/problems/devices", true,
+        return {msg("Allow more devices"), right::students, "/admin/problems/devices", /*is_form=*/true,
             {{"user", base::to_string(asker)}, {"course", course_id}}};
     case access_remedy::add_video:
         return {msg("Add video"), right::course, lesson_url + "/video"};
     case access_remedy::replace_video:
         return {msg("Replace"), right::course, lesson_url + "/video"};
-    case access_remedy::add_to_subscription: // the lesson's row says what this does before it offers it
+    case access_remedy::add_to_subscription: // the lesson's row explains the effect first
         return {msg("Add to subscription"), right::course,
             path_of_lesson_row(lesson.trail.course.id, lesson.trail.lesson.id)};
     case access_remedy::edit_rule:
@@ -73,7 +73,8 @@ remedy_button remedy_button_of(
     case access_remedy::edit_settings:
         return {msg("Open settings"), right::course, course_url + "/settings"};
     case access_remedy::resume_course:
-        return {msg("Resume course"), right::course, course_url + "/resume", true, {{"action", "resume"}}};
+        return {msg("Resume course"), right::course, course_url + "/resume", /*is_form=*/true,
+            {{"action", "resume"}}};
     case access_remedy::review_failure:
         return {msg("Fix"), right::students, failed_grant_path(lesson)};
     }

@@ -1,4 +1,5 @@
-// Beside a question: what its asker reads about the lesson now, and the button that fixes the cause.
+// The diagnosis that staff see beside a question: the asker's current status of the lesson, and a button that fixes its
+// cause.
 #pragma once
 
 #include "handlers/middleware/page_auth.hpp"
@@ -10,8 +11,8 @@
 
 namespace coursegate::web_gateway {
 
-// {sentence, button}, with a button as in alert_button.part.html if `viewer` may use it. A question without a lesson gets
-// the first video that needs a repair, or else the student's next lesson. null: the asker has no such lesson.
+// {sentence, button}, with a button as in alert_button.part.html if `viewer` may use it. Null if the question names no
+// lesson, or the asker does not have that lesson.
 nlohmann::json question_diagnosis_json(
     db::transaction& tx, const texts::localizer& tr, const visitor& viewer, const question_thread& question);
 

@@ -29,8 +29,8 @@ nlohmann::json question_data(const page_translator& tr, const visitor& viewer,
     auto out = conversation_data(tr, question);
     out["once"] = base::to_string(base::new_uuid());
     out["may_answer"] = may_answer(rights_of(viewer), question);
-    out["may_list"] = rights_of(viewer, right::course).can_edit(question.course_id.value_or(0)) &&
-                      std::ranges::any_of(question.messages, &question_message::is_answer);
+    out["may_add_to_faq"] = rights_of(viewer, right::course).can_edit(question.course_id.value_or(0)) &&
+                            std::ranges::any_of(question.messages, &question_message::is_answer);
     links.add_to(out, question.user_id, question.asker);
     return out;
 }
@@ -87,7 +87,7 @@ async::task<http::response> questions_page(gateway& app, http::request& request,
         list.back()["is_first"] = list.size() == 1;
         list.back()["diagnosis"] = diagnoses[question.question_id];
     }
-    data["none_waits"] = skipped == 0 && (found.empty() || !found.front().waiting_since);
+    data["has_no_unanswered"] = skipped == 0 && (found.empty() || !found.front().waiting_since);
     data["has_earlier"] = !found.empty() && !found.back().waiting_since;
     if (just_answered)
         data["answered"] = question_data(tr, viewer, *just_answered, links);
@@ -107,12 +107,12 @@ async::task<http::response> answer_form(gateway& app, http::request& request, co
     const auto entered = submitted.text("text");
     const auto text = submitted.text_if_sent("close") ? std::nullopt : std::optional(entered);
     const auto seen = static_cast<int>(validate_number(submitted.text("seen"), "seen", 1, 1000));
-    const auto once_only = form_idempotency_key(viewer, request, submitted);
+    const auto idempotency = form_idempotency_key(viewer, request, submitted);
     submitted.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const auto error =
         co_await catch_form_error_text(app.pages, viewer, app.db.transact([&](db::transaction& tx) {
-            run_idempotent(tx, app.keys, once_only, [&] {
+            run_idempotent(tx, app.keys, idempotency, [&] {
                 answer_question(tx, by, staff_member_of(viewer), id, text, seen);
                 return stored_response{204, ""};
             });

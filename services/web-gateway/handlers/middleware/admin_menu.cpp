@@ -19,7 +19,7 @@ namespace coursegate::web_gateway {
 
 struct menu_state
 {
-    std::vector<faults::fault> problems; // of all readers
+    std::vector<faults::fault> problems; // not filtered by permission
     std::vector<agenda_item> rows;       // questions, and the kinds that entries name as `only_with`
     std::chrono::steady_clock::time_point read_at = std::chrono::steady_clock::now();
     mutable bool was_shown = false;
@@ -77,7 +77,7 @@ menu_badge badge_of(const gateway& app, const site::visitor& viewer, std::string
         return {};
     const auto rights = rights_of(viewer, site::right::students);
     if (path == questions_entry_path)
-        return {count_agenda_items(*app.menu, questions_kind, rights, true)};
+        return {count_agenda_items(*app.menu, questions_kind, rights, /*to_change=*/true)};
     menu_badge out;
     for (const auto& entry : app.navigation)
         if (entry.place == menu_location::health && may_open_menu_entry(viewer, entry))

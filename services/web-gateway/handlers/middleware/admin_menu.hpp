@@ -1,4 +1,4 @@
-// The menu of the admin area: five groups by task, a list of things to create, and the settings.
+// The menu of the admin area: groups of pages by task, a list of things to create, and the settings.
 //
 // Its indicators are cached for five seconds.
 #pragma once
@@ -21,7 +21,7 @@ inline constexpr std::string_view students_path = "/admin/students";
 // The one page that answers "does it work?".
 inline constexpr std::string_view health_path = "/admin/problems";
 
-// For all readers, in the order in which each place shows them.
+// All entries, whoever may open them, in the order of display.
 std::vector<slices::navigation_entry> all_menu_entries(const gateway& app);
 
 // Whether the entry's route lets this person in. False for the entries of students.
@@ -36,10 +36,10 @@ nlohmann::json admin_layout_data(
 // {link_path, link_title}.
 nlohmann::json course_tabs(const gateway& app, const site::visitor& viewer, std::int64_t course_id);
 
-// The problems of all readers, as refresh_menu_state() has last read them; nullptr before that.
+// All problems, not filtered by permission, as refresh_menu_state() has last read them; nullptr before that.
 const std::vector<faults::fault>* cached_problems(const gateway& app);
 
-// Reads what is broken, so that no page has to.
+// Reloads the problems and counts behind the menu's badges, so that no page has to query them.
 async::task<void> refresh_menu_state(gateway& app);
 // The same, if a page has shown the menu since the last read, or if that is half a minute old.
 async::task<void> refresh_menu_state_if_used(gateway& app);

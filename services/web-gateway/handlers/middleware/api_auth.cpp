@@ -25,8 +25,10 @@ std::string traceparent_of(const http::request& request)
     if (!header || header->size() != 55 || (*header)[2] != '-' || (*header)[35] != '-' ||
         (*header)[52] != '-')
         return {};
-    const auto fits = [](char c) { return c == '-' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'); };
-    return std::all_of(header->begin(), header->end(), fits) ? *header : std::string();
+    const auto is_allowed_char = [](char c) {
+        return c == '-' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
+    };
+    return std::all_of(header->begin(), header->end(), is_allowed_char) ? *header : std::string();
 }
 
 staff_member staff_member_of(const std::optional<key_caller>& key, right required_right)
@@ -187,15 +189,15 @@ async::task<http::response> dry_run_write(
     try {
         co_await app.db.transact(body);
     }
-    catch (const dry_run_rollback& t) {
-        out["changes"] = t.changes;
+    catch (const dry_run_rollback& rollback) {
+        out["changes"] = rollback.changes;
     }
     co_return http::response::json(200, out);
 }
 
-// Returns the handler's response, or rejects the caller. Sets `left` in both cases.
+// Returns the handler's response, or rejects the caller. Sets `quota` in both cases.
 async::task<http::response> authenticate_and_run(gateway& app, http::request& request, route_policy policy,
-    const api_handler& handler, std::optional<rate_limit_status>& left)
+    const api_handler& handler, std::optional<rate_limit_status>& quota)
 {
     const auto bearer = bearer_token(request);
     std::optional<key_caller> key;
@@ -207,9 +209,9 @@ async::task<http::response> authenticate_and_run(gateway& app, http::request& re
                 log_failed_sign_in(app, request, "api_key", sign_in_failure::wrong, *bearer);
             throw unauthorized_error(request.headers.has("Authorization"));
         }
-        left = key->quota;
-        if (left && !left->allowed)
-            co_return too_many_requests(*left);
+        quota = key->quota;
+        if (quota && !quota->allowed)
+            co_return too_many_requests(*quota);
     }
     auto call = make_api_call(key, request, policy.team_permission);
     add_caller_to_log(
@@ -219,7 +221,7 @@ async::task<http::response> authenticate_and_run(gateway& app, http::request& re
     if (call.user_id)
         co_return co_await app.user_limits.run_for_user(
             handler.limit_key(caller_limit_key(call)), request, respond, handler.is_long_poll());
-    if (handler.is_long_poll()) // its daemon limits how many wait
+    if (handler.is_long_poll()) // the daemon behind the route limits its own long polls
         co_return co_await respond();
     co_return co_await app.user_limits.run_for_program(handler.limit_key(call.by.principal), respond);
 }
@@ -272,8 +274,8 @@ guarded_handler with_api_auth(gateway& app, route_policy policy, api_handler han
 {
     const auto serve = [&app, policy, handler](http::request& request) {
         return run_api_call(
-            request, [&app, &request, policy, &handler](std::optional<rate_limit_status>& left) {
-                return authenticate_and_run(app, request, policy, handler, left);
+            request, [&app, &request, policy, &handler](std::optional<rate_limit_status>& quota) {
+                return authenticate_and_run(app, request, policy, handler, quota);
             });
     };
     return {serve, api_sender_lookup(app, policy)};
@@ -283,10 +285,10 @@ async::task<http::response> write_idempotently(gateway& app, const http::request
     std::function<stored_response(db::transaction&)> work)
 {
     auto read = [&] { return idempotent_call_of(request, by); };
-    const auto once_only = co_await app.user_limits.parse_body(request, read);
+    const auto idempotency = co_await app.user_limits.parse_body(request, read);
     const auto done = co_await app.db.transact([&](db::transaction& tx) {
-        const std::function<stored_response()> now = [&] { return work(tx); };
-        return run_idempotent(tx, app.keys, once_only, now);
+        const std::function<stored_response()> run_work = [&] { return work(tx); };
+        return run_idempotent(tx, app.keys, idempotency, run_work);
     });
     co_return to_response(done);
 }

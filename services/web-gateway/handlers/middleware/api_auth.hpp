@@ -58,7 +58,7 @@ using api_handler = route_handler<gateway&, api_call&>;
 // Returns 401 without the admin token, a daemon's token or a key; 403 if the key's scopes or its owner's roles are not
 // enough; 429 if the key exceeds its rate limit. For the rest see run_api_call().
 guarded_handler with_api_auth(gateway& app, route_policy policy, api_handler handler);
-// Its check of the caller before a body is read.
+// The same check of the caller, for use before a large body is read.
 sender_lookup api_sender_lookup(gateway& app, route_policy policy);
 
 // Runs `work` in one transaction and responds with its result. With an Idempotency-Key the work takes effect once (see

@@ -11,14 +11,14 @@
 namespace coursegate::web_gateway {
 namespace {
 
-async::task<http::response> run_and_map_errors(const api_work& work, std::optional<rate_limit_status>& left)
+async::task<http::response> run_and_map_errors(const api_work& work, std::optional<rate_limit_status>& quota)
 {
     try {
-        co_return co_await work(left);
+        co_return co_await work(quota);
     }
-    catch (const db::constraint_violation& lost) {
+    catch (const db::constraint_violation& violation) {
         // Two concurrent requests wrote the same unique value, and the other request won.
-        const auto field = field_of_constraint(lost.constraint);
+        const auto field = field_of_constraint(violation.constraint);
         if (!field)
             throw;
         throw request_error(
@@ -68,24 +68,24 @@ async::task<std::optional<key_caller>> find_key_caller(gateway& app, const http:
     co_return out;
 }
 
-http::response too_many_requests(const rate_limit_status& left)
+http::response too_many_requests(const rate_limit_status& quota)
 {
     auto out = http::response::error(429, std::string(slug::too_many_requests),
-        "Rate limit exceeded for this API key: " + std::to_string(left.limit) +
+        "Rate limit exceeded for this API key: " + std::to_string(quota.limit) +
             " requests per minute are allowed.");
-    out.headers.set("Retry-After", std::to_string(left.retry_after.count()));
+    out.headers.set("Retry-After", std::to_string(quota.retry_after.count()));
     return out;
 }
 
 async::task<http::response> run_api_call(http::request& request, api_work work)
 {
-    std::optional<rate_limit_status> left;
-    const response_factory make = [&] { return run_and_map_errors(work, left); };
+    std::optional<rate_limit_status> quota;
+    const response_factory make = [&] { return run_and_map_errors(work, quota); };
     auto out = co_await respond_with_json(request, make);
-    if (left) {
-        out.headers.set("RateLimit-Limit", std::to_string(left->limit));
-        out.headers.set("RateLimit-Remaining", std::to_string(left->remaining));
-        out.headers.set("RateLimit-Reset", std::to_string(left->reset_after.count()));
+    if (quota) {
+        out.headers.set("RateLimit-Limit", std::to_string(quota->limit));
+        out.headers.set("RateLimit-Remaining", std::to_string(quota->remaining));
+        out.headers.set("RateLimit-Reset", std::to_string(quota->reset_after.count()));
     }
     co_return out;
 }

@@ -39,14 +39,14 @@ async::task<std::optional<key_caller>> find_key_caller(gateway& app, const http:
 async::task<std::optional<key_caller>> identify_key_caller(gateway& app, const http::request& request);
 
 // 429 with Retry-After.
-http::response too_many_requests(const rate_limit_status& left);
+http::response too_many_requests(const rate_limit_status& quota);
 
 // Runs `work` and turns its outcome into a response: 4xx for `request_error`, 503 while the database is down. After a
 // 503 nothing has changed, unless the connection broke during COMMIT: then the outcome is unknown, and the client
-// retries with its Idempotency-Key. Reads get an ETag, and 304 if the client has that version; no other response may
-// be cached. If `work` sets `left`, every response carries RateLimit-Limit, -Remaining and
-// -Reset (seconds), as in the drafts of the IETF's httpapi group.
-using api_work = std::function<async::task<http::response>(std::optional<rate_limit_status>& left)>;
+// retries with its Idempotency-Key. Reads get an ETag, and 304 if the client has that version; no other response may be
+// cached. If `work` sets `quota`, every response carries RateLimit-Limit, -Remaining and -Reset (seconds), as in the
+// drafts of the IETF's httpapi group.
+using api_work = std::function<async::task<http::response>(std::optional<rate_limit_status>& quota)>;
 async::task<http::response> run_api_call(http::request& request, api_work work);
 
 } // namespace coursegate::web_gateway

@@ -1,5 +1,5 @@
-// Looks up an API key. Nobody is known yet at that point, so the lookups of one network take turns: wrong
-// keys, or a key far over its limit, from thirty connections use two of the database's connections at most.
+// Looks up an API key. The caller is not authenticated yet, so lookups are queued per network: a flood of wrong or
+// rate-limited keys occupies at most two database connections.
 #pragma once
 
 #include "handlers/middleware/gateway_context.hpp"

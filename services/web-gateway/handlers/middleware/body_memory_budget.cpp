@@ -64,9 +64,9 @@ struct body_budget::memory_pool : std::enable_shared_from_this<memory_pool>
         // Networks take turns, so that more accounts in one network make nobody else wait longer.
         std::ranges::stable_partition(
             queue, [&](const waiter* request) { return request->network != network; });
-        for (auto* const c : queue)
-            if (!c->waiting.empty() && fits(*c))
-                c->waiting.wake_first(acquire(*c));
+        for (auto* const queued : queue)
+            if (!queued->waiting.empty() && fits(*queued))
+                queued->waiting.wake_first(acquire(*queued));
     }
 
     const body_budget_limits::share limit;

@@ -24,11 +24,11 @@ struct body_budget_limits
         std::size_t per_network;
     };
     share files{32 << 20, 16 << 20};
-    share forms{8 << 20, 1 << 20}; // apart, so that files never keep forms waiting
+    share forms{8 << 20, 1 << 20}; // a separate pool, so that uploads never delay forms
     // Longer than a body may take to arrive (15 s), so a waiting sender outlasts the slow senders before it.
     std::chrono::seconds wait_timeout{16};
 };
-// The largest image in Base64 leaves room for a photo.
+// Larger for staff: one network can upload the largest allowed image in Base64 and a photo at the same time.
 inline constexpr body_budget_limits staff_body_limits{
     .files = {44 << 20, 36 << 20}, .forms = {4 << 20, 1 << 20}};
 

@@ -1,5 +1,6 @@
-// What a daemon's token opens: the `calls` of its slice.json, for the people of its `acts_for`. The check
-// comes before any route's own, so a new route is closed to all daemons until one declares it.
+// Authorizes requests with a daemon's token: the daemon may make only the `calls` of its slice.json, and only on behalf
+// of the users that its `acts_for` names. This check precedes each route's own, so a new route is closed to all daemons
+// until one declares it.
 #pragma once
 
 #include "handlers/middleware/api_caller.hpp"

@@ -11,7 +11,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// The lookups come before any share, so they are batched: a flood of them takes one connection for each kind.
+// These lookups run before any concurrency limit applies. They are batched, so a flood of requests occupies only one
+// database connection for each kind of lookup.
 async::task<std::optional<base::uuid>> find_calling_user(gateway& site, const http::request& request)
 {
     std::optional<active_session> session;

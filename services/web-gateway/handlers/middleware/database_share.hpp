@@ -1,5 +1,5 @@
-// The middleware of routes that need no sign-in. Their requests take turns as all others do, so that nobody can fill
-// the database's queue by opening more connections.
+// The middleware of routes that need no sign-in. Their requests are subject to the same per-caller concurrency limits
+// ("shares") as all others, so that nobody can fill the database's queue by opening more connections.
 #pragma once
 
 #include "handlers/middleware/gateway_context.hpp"

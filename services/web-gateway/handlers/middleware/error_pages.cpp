@@ -32,8 +32,8 @@ bool is_generic_error_page(const http::response& response)
            response.body.find(site::error_page_marker) != std::string::npos;
 }
 
-// The courses in whose teams the visitor is without the permission that the route needs. If the path names a course,
-// only that course counts.
+// The courses in which the visitor is a team member but lacks the permission that the route needs. If the path names a
+// course, only that course counts.
 std::vector<std::int64_t> teams_lacking_permission(const http::request& request, const visitor& viewer)
 {
     const auto named = request.path_parameters.find("course_id");
@@ -69,9 +69,9 @@ async::task<http::response> error_page_with_contacts(
             courses.push_back(team.first);
     // Showing colleagues' names requires the same authentication as the admin area.
     if (is_staff && !viewer.has_role(role::admin) &&
-        challenge_for_admin_area(viewer.auth, false) == auth_challenge::none)
+        challenge_for_admin_area(viewer.auth, /*is_admin=*/false) == auth_challenge::none)
     {
-        data["to_ask"] =
+        data["access_contacts"] =
             co_await app.db.snapshot([&](db::transaction& tx) { return access_contacts_json(tx, courses); });
     }
     co_return app.pages.render("access_denied", data, reader_of(viewer), status);

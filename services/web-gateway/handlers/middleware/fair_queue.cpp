@@ -38,7 +38,8 @@ struct fair_queue::impl : std::enable_shared_from_this<impl>
         ++caller_entry.second.running;
         ++running;
         caller_entry.second.last_served = ++sequence;
-        return {&caller_entry, [all = shared_from_this()](entry* left) { all->release_permit(*left); }};
+        return {
+            &caller_entry, [all = shared_from_this()](entry* released) { all->release_permit(*released); }};
     }
 
     void release_permit(entry& caller_entry)
@@ -58,7 +59,7 @@ struct fair_queue::impl : std::enable_shared_from_this<impl>
     }
 
     // Without a global limit, a released permit can only go to the same caller.
-    entry* pick_next_caller(entry& left)
+    entry* pick_next_caller(entry& released)
     {
         entry* next = nullptr;
         const auto rank = [](const caller& c) {
@@ -70,7 +71,7 @@ struct fair_queue::impl : std::enable_shared_from_this<impl>
                 next = &caller_entry;
         };
         if (config.total == 0)
-            consider(left);
+            consider(released);
         else
             for (auto& e : callers)
                 consider(e);
@@ -91,7 +92,7 @@ async::task<fair_queue::permit> fair_queue::acquire(std::string caller, bool goe
     auto& entry = *all->callers.try_emplace(caller).first;
     if (all->has_capacity(entry.second))
         co_return permit(all->grant_permit(entry));
-    const impl::wait_guard here{*all, caller};
+    const impl::wait_guard guard{*all, caller};
     if (entry.second.waiting.size() >= all->config.max_waiting)
         throw async::busy("too many queued requests from one caller");
     const auto executor = co_await async::this_executor();

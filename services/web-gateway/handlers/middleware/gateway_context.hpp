@@ -50,10 +50,11 @@ struct gateway
     rate_limiter& api_limits;                // the rate limit of API keys
     web_gateway::user_limits& user_limits;   // limits concurrent requests per person
     site_urls urls;
-    base::secret admin_token;                            // ADMIN_API_TOKEN
-    std::vector<daemon_token> daemons{};                 // DAEMON_TOKENS
-    std::optional<course_settings> environment_course{}; // the course that STEPIK_COURSE_ID and the rest give
-    std::vector<slices::navigation_entry> navigation{};  // of daemons that have pages behind this one
+    base::secret admin_token;            // ADMIN_API_TOKEN
+    std::vector<daemon_token> daemons{}; // DAEMON_TOKENS
+    std::optional<course_settings>
+        environment_course{};                           // configured by STEPIK_COURSE_ID and related settings
+    std::vector<slices::navigation_entry> navigation{}; // of daemons that have pages behind this one
     std::string pages_in_app{};   // the daemons' pages in the Mini App: "/guests /guests/{id}"
     std::string canary_student{}; // CANARY_STUDENT: the email of the one account that monitor acts for
     // See sign_in_log.hpp.

@@ -6,7 +6,7 @@
 
 namespace coursegate::web_gateway {
 
-// The figures are of the whole installation, so that no series outlives its course.
+// The metrics have no course label, so a deleted course leaves no stale series behind.
 void update_health_metrics(
     const std::vector<faults::fault>& problems, const std::vector<faults::course_readiness>& courses);
 

@@ -5,12 +5,12 @@
 namespace coursegate::web_gateway {
 
 heartbeat_batcher::heartbeat_batcher(async::executor ex, db::pool& db, const base::keyring& keys)
-    : batcher_(std::move(ex), 200,
-          [&db, &keys](std::vector<std::shared_ptr<heartbeat_report>> beats) -> async::task<void> {
-              std::vector<heartbeat_report*> each;
-              for (const auto& report : beats)
-                  each.push_back(report.get());
-              co_await db.transact([&](db::transaction& tx) { record_heartbeats(tx, keys, each); });
+    : batcher_(std::move(ex), /* reports per batch */ 200,
+          [&db, &keys](std::vector<std::shared_ptr<heartbeat_report>> batch) -> async::task<void> {
+              std::vector<heartbeat_report*> reports;
+              for (const auto& report : batch)
+                  reports.push_back(report.get());
+              co_await db.transact([&](db::transaction& tx) { record_heartbeats(tx, keys, reports); });
           })
 {}
 

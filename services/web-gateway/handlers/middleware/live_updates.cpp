@@ -74,16 +74,16 @@ void live_pages::notify(const std::optional<base::uuid>& user_id,
         return;
     }
     const bool changes_ids = event_type == "account_linked" || event_type == "student_enrolled";
-    const auto ring = [changes_ids](const auto& pages, const auto& id) {
+    const auto wake_pages_of = [changes_ids](const auto& pages, const auto& id) {
         for (auto [it, end] = pages.equal_range(id); it != end; ++it) {
             it->second->needs_resync = it->second->needs_resync || changes_ids;
             it->second->wake();
         }
     };
     if (user_id)
-        ring(by_user_, *user_id);
+        wake_pages_of(by_user_, *user_id);
     if (stepik_user_id)
-        ring(by_stepik_user_, *stepik_user_id);
+        wake_pages_of(by_stepik_user_, *stepik_user_id);
 }
 
 void live_pages::resync_all()

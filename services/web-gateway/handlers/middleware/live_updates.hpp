@@ -34,9 +34,9 @@ public:
 
     live_pages(async::executor ex, db::pool& db);
 
-    // Registers a page, which is notified of changes from now on and unregisters when it is destroyed.
-    // `session_id` is nil for a program. `age`: how many seconds ago the page's content was requested;
-    // changes since then count as news. Throws base::dependency_down.
+    // Registers a page, which is notified of changes from now on and unregisters when it is destroyed. `session_id` is
+    // nil for a program. `age`: how many seconds ago the page's content was requested; the page is notified at once if
+    // something has changed since. Throws base::dependency_down.
     async::task<std::shared_ptr<page>> subscribe(base::uuid user_id, base::uuid session_id, std::int64_t age);
     // Reloads the Stepik id and the courses of the page's user (after an account link or an enrollment), and
     // checks whether the page has missed a change.

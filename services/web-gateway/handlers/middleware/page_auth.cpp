@@ -85,8 +85,8 @@ async::task<http::response> authorize_and_render(gateway& app, http::request& re
     if (!audience.admits(session.viewer))
         co_return co_await enrich_error_page(
             app, request, session.viewer, app.pages.error_page(403, reader_of(session.viewer)));
-    auto load = [&] { return has_valid_csrf(request, session.viewer.csrf); };
-    const bool is_csrf_valid = co_await app.user_limits.parse_body(request, load);
+    auto check_csrf = [&] { return has_valid_csrf(request, session.viewer.csrf); };
+    const bool is_csrf_valid = co_await app.user_limits.parse_body(request, check_csrf);
     if (!is_csrf_valid)
         co_return app.pages.wrap_in_layout(app.pages.error_content(403, reader_of(session.viewer)),
             error_layout_data(app, request, session.viewer), reader_of(session.viewer), 403);
@@ -122,8 +122,8 @@ async::task<http::response> serve_public_page(
 {
     auto viewer = co_await load_signed_in_viewer(app, request);
     if (viewer) {
-        auto load = [&] { return has_valid_csrf(request, viewer->csrf); };
-        const bool is_csrf_valid = co_await app.user_limits.parse_body(request, load);
+        auto check_csrf = [&] { return has_valid_csrf(request, viewer->csrf); };
+        const bool is_csrf_valid = co_await app.user_limits.parse_body(request, check_csrf);
         if (!is_csrf_valid)
             viewer.reset();
     }
@@ -146,7 +146,7 @@ async::task<http::response> serve_public_page(
 async::task<http::response> serve_page(
     gateway& app, http::request& request, const page_handler& handler, const page_audience& audience)
 {
-    auto seen_by = reader_of(request);
+    auto page_reader = reader_of(request);
     std::optional<request_session> session;
     try {
         if (audience.allows_anonymous)
@@ -156,7 +156,7 @@ async::task<http::response> serve_page(
             co_return redirect_to_login(request);
         session->viewer.route_needs = audience.needs;
         session->viewer.path = request.path;
-        seen_by = reader_of(session->viewer);
+        page_reader = reader_of(session->viewer);
         add_caller_to_log(request, audit_user_name(session->viewer.user_id));
         const user_limits::work page = [&] {
             return authorize_and_render(app, request, handler, *session, audience);
@@ -165,8 +165,8 @@ async::task<http::response> serve_page(
             handler.limit_key(base::to_string(session->viewer.user_id)), request, page);
     }
     catch (const request_error& error) {
-        const auto view = make_error_view(error, app.pages, seen_by);
-        co_return app.pages.wrap_in_layout(view.page, {}, seen_by, view.status);
+        const auto view = make_error_view(error, app.pages, page_reader);
+        co_return app.pages.wrap_in_layout(view.page, {}, page_reader, view.status);
     }
     catch (const base::dependency_down& e) {
         request.log.warning("page request failed: dependency unavailable", {{"detail", e.what()}});
@@ -174,9 +174,9 @@ async::task<http::response> serve_page(
     catch (const async::busy& e) {
         request.log.warning("page request failed: dependency overloaded", {{"detail", e.what()}});
     }
-    auto away = app.pages.error_page(503, seen_by);
-    away.headers.set("Retry-After", "5");
-    co_return away;
+    auto unavailable_page = app.pages.error_page(503, page_reader);
+    unavailable_page.headers.set("Retry-After", "5");
+    co_return unavailable_page;
 }
 
 async::task<std::optional<body_sender>> find_page_sender(
@@ -224,7 +224,7 @@ guarded_handler make_page_handler(gateway& app, page_audience audience, page_han
 guarded_handler with_role_auth(
     gateway& app, std::vector<std::string_view> roles, page_handler handler, right required_right)
 {
-    return make_page_handler(app, {std::move(roles), false, false, required_right}, handler);
+    return make_page_handler(app, {.roles = std::move(roles), .needs = required_right}, handler);
 }
 
 guarded_handler with_session_auth(gateway& app, page_handler handler)
@@ -234,12 +234,12 @@ guarded_handler with_session_auth(gateway& app, page_handler handler)
 
 guarded_handler with_optional_auth(gateway& app, page_handler handler)
 {
-    return make_page_handler(app, {{}, false, true}, handler);
+    return make_page_handler(app, {.allows_anonymous = true}, handler);
 }
 
 guarded_handler with_first_factor_auth(gateway& app, page_handler handler)
 {
-    return make_page_handler(app, {{}, true}, handler);
+    return make_page_handler(app, {.skips_second_factor = true}, handler);
 }
 
 async::task<std::optional<visitor>> find_viewer(gateway& app, http::request& request)

@@ -25,8 +25,8 @@ using page_handler = route_handler<gateway&, http::request&, const visitor&>;
 // The visitor lives only as long as the handler runs: a stream must copy it.
 guarded_handler with_session_auth(gateway& app, page_handler handler);
 
-// The same for people who have one of `roles`, or hold `required_right` in a team; 403 page for others. A person who lacks the
-// required second factor (domain/sign_in/auth_challenge) is redirected to give it, and back.
+// The same for people who have one of `roles`, or hold `required_right` in a team; 403 page for others. A person who
+// lacks the required second factor (domain/sign_in/step_up_policy.hpp) is redirected to give it, and back.
 guarded_handler with_role_auth(gateway& app, std::vector<std::string_view> roles, page_handler handler,
     right required_right = right::owner);
 

@@ -1,4 +1,4 @@
-// The Mini App's image requests carry no session, so the URL of a poster names its user and proves that.
+// The Mini App's image requests carry no session, so the URL of a poster contains the user's ID and an HMAC of it.
 #pragma once
 
 #include "handlers/middleware/gateway_context.hpp"

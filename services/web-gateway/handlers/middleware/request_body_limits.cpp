@@ -12,20 +12,21 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// A refused file passes no bandwidth limit, so this paces a sender who repeats it.
+// The bandwidth limit does not count refused uploads, so this delay slows down a sender who keeps retrying one.
 constexpr std::chrono::milliseconds refused_file_delay{250};
 
-// Our pages show large forms only to people who are signed in, so a browser's session has ended meanwhile.
+// Our pages show large forms only to people who are signed in, so a large unauthenticated body from a browser means
+// that its session has expired.
 http::response body_too_large_response(const gateway& app, const http::request& request)
 {
     if (accepts_html(request)) {
-        const auto seen_by = reader_of(request);
+        const auto page_reader = reader_of(request);
         const auto part = app.pages.message_page(
-            app.pages.text(seen_by.language, msg("Your session has expired")),
-            app.pages.text(seen_by.language,
+            app.pages.text(page_reader.language, msg("Your session has expired")),
+            app.pages.text(page_reader.language,
                 msg("Your changes were not saved. Go back and copy your text, then sign in and submit it again.")),
-            "/login", seen_by);
-        return app.pages.wrap_in_layout(part, {}, seen_by, 413);
+            "/login", page_reader);
+        return app.pages.wrap_in_layout(part, {}, page_reader, 413);
     }
     auto out = http::response::error(413, "body_too_large",
         "Request body too large. The limit is 4 KB without a valid API key, token, or session.");

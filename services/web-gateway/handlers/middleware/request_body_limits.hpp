@@ -1,5 +1,5 @@
-// Who may send more than 4 KB. The server asks after the head of a request, before it reads the body. The route's
-// middleware answers, and checks the caller again when the body has arrived.
+// Decides who may send a body of more than 4 KB. The server calls this check after it has read the headers and before
+// it reads the body. The route's middleware identifies the sender, and authorizes it again once the body has arrived.
 #pragma once
 
 #include "handlers/middleware/gateway_context.hpp"
@@ -12,7 +12,8 @@ namespace coursegate::web_gateway {
 // exhausted. An empty `find` admits nobody.
 http::body_check body_check_for_senders(gateway& app, sender_lookup find);
 
-// The sender for a signed-in visitor, with the refusal of the handler's upload check. Throws what that check throws.
+// Runs the handler's upload check for a signed-in visitor, and sets `refusal` in the result if it fails. Throws what
+// that check throws.
 async::task<body_sender> check_upload(
     gateway& app, http::request& request, const visitor& viewer, const page_handler& handler);
 

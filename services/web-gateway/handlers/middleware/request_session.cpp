@@ -38,12 +38,12 @@ request_session to_request_session(const gateway& app, active_session session, c
     request_session out;
     out.token = token;
     out.needs_touch = should_touch_session(session.last_seen_at, session.now);
-    const auth_state shown{session.signed_in_by, session.created_at, session.second_factor_verified_at,
+    const auth_state auth{session.signed_in_by, session.created_at, session.second_factor_verified_at,
         session.has_factor, session.now};
     const auto session_id = session.session_id;
     out.viewer = viewer_of(std::move(session));
     out.viewer.session_id = session_id;
-    out.viewer.auth = shown;
+    out.viewer.auth = auth;
     // Forms of other sessions, or without a session, can't know this value, and it reveals nothing about the
     // token.
     out.viewer.csrf = base::to_hex(app.keys.hmac("session_csrf", token));

@@ -12,7 +12,7 @@
 
 namespace coursegate::web_gateway {
 
-// Who announces a body of more than 4 KB.
+// The sender of a request whose body is larger than 4 KB.
 struct body_sender
 {
     std::string name{};                      // a user, a daemon or a provider; empty for the admin token
@@ -39,11 +39,11 @@ class route_handler
 public:
     using function = std::function<async::task<http::response>(Args...)>;
 
-    // `by`: the daemon that serves the route; empty for web-gateway. `waits`: as slices::route::waits.
+    // `daemon_name`: the daemon that serves the route; empty for web-gateway. `waits`: the route is a long poll.
     template <class F>
         requires std::is_constructible_v<function, F>
-    route_handler(F callable, std::string by = {}, bool waits = false)
-        : handler_(std::move(callable)), daemon_(std::move(by)), is_long_poll_(waits)
+    route_handler(F callable, std::string daemon_name = {}, bool waits = false)
+        : handler_(std::move(callable)), daemon_(std::move(daemon_name)), is_long_poll_(waits)
     {}
 
     async::task<http::response> operator()(Args... args) const
@@ -51,7 +51,7 @@ public:
         return handler_(std::forward<Args>(args)...);
     }
 
-    // The key for user_limits::serve. It differs per daemon, so a person's requests to a slow daemon do not
+    // The key for user_limits::run_for_user(). It differs per daemon, so a person's requests to a slow daemon do not
     // use up that person's slots elsewhere.
     std::string limit_key(const std::string& person) const
     {

@@ -49,7 +49,8 @@ std::string site_urls::player_url(const std::string& boom_media, const std::stri
            "?id_recovery=" + base::percent_encode(access_code);
 }
 
-// A permission without origins covers only the origin of `src`, and so would not follow our redirect to the player.
+// In an iframe's `allow` attribute, a feature without origins covers only the origin of `src`, and so would not follow
+// our redirect to the player.
 nlohmann::json site_urls::player_frame_json(const std::string& src, const std::string& title) const
 {
     const auto origins = player_origins();

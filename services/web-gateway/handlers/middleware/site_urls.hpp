@@ -8,7 +8,8 @@
 
 namespace coursegate::web_gateway {
 
-// A timer sets it while the database's threads read it. Copy it only before the daemon starts.
+// The bot's Telegram username, behind a mutex: a timer sets it while database threads read it. Copy it only before the
+// daemon starts.
 class bot_username
 {
 public:
@@ -29,7 +30,7 @@ struct site_urls
     std::string telegram_web; // the origin of Telegram's web client, which may frame the Mini App
     bool has_mini_app = false;
     bool has_stepik_sign_in = false;
-    std::string media; // MEDIA_URL; empty: the edges of live streams are at the site's own origin
+    std::string media; // MEDIA_URL; empty: live streams are served from the site's own origin
 
     std::string bot_link() const { return telegram_links + "/" + telegram_bot.get(); } // needs a bot
 

@@ -98,7 +98,7 @@ http::response redirect_to_reauth(
     auto saved_request = serialize_request(request, required.restart_path);
     if (is_sign_in_challenge(required.challenge))
         saved_request.insert(saved_request.begin(), awaits_sign_in);
-    // If the person was redirected to that page and is now redirected again, keep the first destination.
+    // If the person was redirected to the second-factor setup and is now redirected again, keep the first destination.
     const bool is_in_progress =
         request.target == staff_factor_setup_path && !pending_resume_path(request).empty();
     if (saved_request.size() <= max_saved_request_bytes && !is_in_progress)

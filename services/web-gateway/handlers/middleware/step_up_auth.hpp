@@ -40,8 +40,8 @@ http::response redirect_to_reauth(
 
 // Every re-authentication ends at this path.
 inline constexpr const char* resume_path = "/login/resume";
-// `resume_path`, for a person who comes by a link that names no next page. Empty if this browser was not
-// redirected for proof.
+// `resume_path`, if this browser has a saved request that awaits re-authentication; else empty. For sign-in links that
+// name no next page.
 std::string pending_resume_path(const http::request& request);
 
 // GET /login/resume: redirects to the page that the person wanted, or shows a button that sends their form. If the

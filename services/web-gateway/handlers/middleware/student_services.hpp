@@ -20,7 +20,7 @@ struct student_services
     static constexpr std::size_t max_concurrent_queries = 2;
 
     student_services(async::executor ex, db::pool& db, const base::keyring& keys)
-        : course_reads(ex, db, query_batch_size, max_concurrent_queries, false),
+        : course_reads(ex, db, query_batch_size, max_concurrent_queries, /*with_home_items=*/false),
           home_reads(ex, db, query_batch_size, max_concurrent_queries), live(ex, db),
           heartbeats(ex, db, keys), sessions(ex, db, find_sessions),
           sessions_of_play_links(ex, db, find_sessions_of_play_links)

@@ -13,8 +13,8 @@ namespace coursegate::web_gateway {
 namespace {
 
 // Serves a program with a person's key, or a daemon that acts for a person. Throws `request_error`.
-async::task<http::response> serve_with_api_key(
-    gateway& app, http::request& request, const page_handler& handler, std::optional<rate_limit_status>& left)
+async::task<http::response> serve_with_api_key(gateway& app, http::request& request,
+    const page_handler& handler, std::optional<rate_limit_status>& quota)
 {
     auto key = co_await find_key_caller(app, request);
     if (!key) {
@@ -22,9 +22,9 @@ async::task<http::response> serve_with_api_key(
             app, request, "api_key", sign_in_failure::wrong, bearer_token(request).value_or(""));
         throw request_error(error_kind::unauthorized, slug::unauthorized, "Invalid or expired API key.");
     }
-    left = key->quota;
-    if (left && !left->allowed)
-        co_return too_many_requests(*left);
+    quota = key->quota;
+    if (quota && !quota->allowed)
+        co_return too_many_requests(*quota);
     if (key->acts_as_itself)
         throw request_error(
             error_kind::forbidden, slug::forbidden, "Service requests must identify a user in X-Actor.");
@@ -43,11 +43,11 @@ async::task<http::response> serve_with_api_key(
 }
 
 // As above, but a read may also use the session.
-async::task<http::response> serve_with_key_or_session(
-    gateway& app, http::request& request, const page_handler& handler, std::optional<rate_limit_status>& left)
+async::task<http::response> serve_with_key_or_session(gateway& app, http::request& request,
+    const page_handler& handler, std::optional<rate_limit_status>& quota)
 {
     if (bearer_token(request))
-        co_return co_await serve_with_api_key(app, request, handler, left);
+        co_return co_await serve_with_api_key(app, request, handler, quota);
     if (!is_safe_method(request))
         throw request_error(error_kind::unauthorized, slug::unauthorized,
             "Write requests require an API key with the scope \"me\". A session cookie is not enough.");
@@ -66,8 +66,8 @@ async::task<http::response> serve_with_key_or_session(
 async::task<http::response> serve_user_api_request(
     gateway& app, http::request& request, const page_handler& handler)
 {
-    const api_work work = [&](std::optional<rate_limit_status>& left) {
-        return serve_with_key_or_session(app, request, handler, left);
+    const api_work work = [&](std::optional<rate_limit_status>& quota) {
+        return serve_with_key_or_session(app, request, handler, quota);
     };
     auto out = co_await run_api_call(request, work);
     if (out.status == 401 && is_safe_method(request) && !bearer_token(request))

@@ -14,20 +14,9 @@ namespace {
 using clock = std::chrono::steady_clock;
 
 constexpr std::size_t max_streams = 10;
-// live_pages tells a replaced page through the page's own stream. Other streams are cut off after this grace
-// period.
+// An evicted stream is cut off after this grace period, in which live_pages can still tell the page that it was
+// replaced.
 constexpr std::chrono::seconds eviction_grace{1};
-
-fair_queue::limits queue_limits(
-    std::size_t per_caller, std::size_t at_once, std::size_t waiting, std::chrono::seconds timeout)
-{
-    fair_queue::limits out;
-    out.per_caller = per_caller;
-    out.total = at_once;
-    out.max_waiting = waiting;
-    out.wait_timeout = timeout;
-    return out;
-}
 
 bool is_event_stream(const http::response& response)
 {
@@ -92,15 +81,23 @@ struct user_limits::stream_registry
 };
 
 user_limits::user_limits()
-    : event_replays(queue_limits(1, 0, 20'000, std::chrono::minutes(10))),
-      sign_in_attempts(queue_limits(2, 0, 2000, sign_in_throttle::max_delay)),
-      key_lookups(queue_limits(2, 0, 2000, std::chrono::seconds(10))),
-      requests_(queue_limits(2, 0, 100, std::chrono::seconds(20))),
+    : event_replays(fair_queue::limits{
+          .per_caller = 1, .max_waiting = 20'000, .wait_timeout = std::chrono::minutes(10)}),
+      sign_in_attempts(fair_queue::limits{
+          .per_caller = 2, .max_waiting = 2000, .wait_timeout = sign_in_throttle::max_delay}),
+      key_lookups(
+          fair_queue::limits{.per_caller = 2, .max_waiting = 2000, .wait_timeout = std::chrono::seconds(10)}),
+      requests_(
+          fair_queue::limits{.per_caller = 2, .max_waiting = 100, .wait_timeout = std::chrono::seconds(20)}),
       // A long poll takes up to 25 s of the handler's 30 s.
-      long_polls_(queue_limits(8, 0, 100, std::chrono::seconds(4))),
-      programs_(queue_limits(4, 0, 2000, std::chrono::seconds(20))),
-      files_(queue_limits(2, 0, 10, std::chrono::seconds(6))),
-      heavy_work_(queue_limits(1, 2, 100, std::chrono::seconds(20))), parsers_({"reading", 1, 64, true}),
+      long_polls_(
+          fair_queue::limits{.per_caller = 8, .max_waiting = 100, .wait_timeout = std::chrono::seconds(4)}),
+      programs_(
+          fair_queue::limits{.per_caller = 4, .max_waiting = 2000, .wait_timeout = std::chrono::seconds(20)}),
+      files_(fair_queue::limits{.per_caller = 2, .max_waiting = 10, .wait_timeout = std::chrono::seconds(6)}),
+      heavy_work_(fair_queue::limits{
+          .per_caller = 1, .total = 2, .max_waiting = 100, .wait_timeout = std::chrono::seconds(20)}),
+      parsers_({.name = "reading", .threads = 1, .queue = 64, .low_priority = true}),
       streams_(std::make_shared<stream_registry>())
 {}
 
@@ -145,7 +142,12 @@ async::task<http::response> user_limits::run_for_anonymous(
     auto it = anonymous_.find(daemon);
     if (it ==
         anonymous_.end()) // A class that signs in together may wait as long as the route's deadline allows.
-        it = anonymous_.emplace(daemon, queue_limits(2, 8, 2000, std::chrono::seconds(60))).first;
+        it = anonymous_
+                 .emplace(daemon, fair_queue::limits{.per_caller = 2,
+                                      .total = 8,
+                                      .max_waiting = 2000,
+                                      .wait_timeout = std::chrono::seconds(60)})
+                 .first;
     anonymous_share share{it->second, network, {}};
     share.permit = co_await share.queue.acquire(network);
     anonymous_shares_[&request] = &share;

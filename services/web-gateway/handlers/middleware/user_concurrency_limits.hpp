@@ -39,15 +39,15 @@ public:
     async::task<http::response> run_for_user(
         std::string person, const http::request& request, work operation, bool waits = false);
 
-    // Only takes one of the person's two permits, for a request that is no change of theirs and has no stream.
+    // Takes one of the person's two permits, but skips the write quota and the stream limits of run_for_user().
     async::task<http::response> run_in_share_of(std::string person, work respond);
 
     // For the admin token, and for a daemon that acts as itself: four requests of `program` at a time. Throws busy.
     async::task<http::response> run_for_program(std::string program, work respond);
 
     // For an anonymous visitor's request to `daemon`, which is empty for web-gateway: two at a time of one `network`,
-    // and eight of all anonymous visitors, which leaves most of the daemon for people. A whole class may wait behind
-    // one address. Throws busy.
+    // and eight of all anonymous visitors together, which leaves most of the daemon's capacity for signed-in users. A
+    // whole class may wait behind one address. Throws busy.
     async::task<http::response> run_for_anonymous(
         std::string daemon, std::string network, const http::request& request, work respond);
 
@@ -62,7 +62,7 @@ public:
             share->permit = {};
         auto result = co_await std::move(wait);
         if (share)
-            share->permit = co_await share->queue.acquire(share->network, true);
+            share->permit = co_await share->queue.acquire(share->network, /*goes_first=*/true);
         co_return result;
     }
 
@@ -94,10 +94,11 @@ public:
 
     fair_queue key_lookups; // per network, or per user for whom a daemon acts
     body_budget bodies;
-    body_budget staff_bodies{staff_body_limits}; // apart, because anybody can have many student accounts
-    bandwidth_limiter downloads;                 // of daemons' files
+    // Separate, so that an attacker with many student accounts cannot block the uploads of staff.
+    body_budget staff_bodies{staff_body_limits};
+    bandwidth_limiter downloads; // of daemons' files
 
-    // run_for_user() asks it before each request, and throws its error.
+    // run_for_user() enforces it before each request.
     write_quota writes;
 
 private:
@@ -115,7 +116,8 @@ private:
     // Two expensive requests at a time would fill two processors. So on average a caller has only one in progress.
     async::task<http::response> run_within_time_budget(std::string caller, work operation);
 
-    time_budget request_time_{std::chrono::milliseconds(500), std::chrono::milliseconds(500)};
+    time_budget request_time_{
+        /*burst=*/std::chrono::milliseconds(500), /*max_wait=*/std::chrono::milliseconds(500)};
     fair_queue requests_;
     fair_queue long_polls_;
     fair_queue programs_;

@@ -17,12 +17,12 @@ constexpr std::size_t max_tracked_users = 100'000;
 
 bool is_exempt_from_quota(const http::request& request)
 {
-    constexpr auto defences = std::to_array<std::string_view>(
+    constexpr auto account_security_paths = std::to_array<std::string_view>(
         {"/login/", "/logout", "/profile/sessions/", "/profile/api-keys/revoke", "/profile/password",
             "/profile/delete", "/v1/me/sessions", "/v1/me/api-keys/"});
     return request.method == "GET" || request.method == "HEAD" ||
            std::ranges::any_of(
-               defences, [&](std::string_view path) { return request.path.starts_with(path); });
+               account_security_paths, [&](std::string_view path) { return request.path.starts_with(path); });
 }
 
 } // namespace
@@ -51,7 +51,7 @@ async::task<void> write_quota::enforce(std::string person, const http::request& 
         const auto bytes = co_await db_->read_once(
             [&principal](db::transaction& tx) { return daily_audit_usage(tx, principal); });
         is_exceeded = bytes > bytes_per_day_;
-        // `usage` may be gone by now
+        // Look the person up again: another request may have cleared the map during the query.
         people_[person].exceeded_at = is_exceeded ? std::optional(now) : std::nullopt;
     }
     if (is_exceeded)

@@ -57,7 +57,7 @@ course resolve_lesson_course(db::transaction& tx, const staff_rights& rights,
     return require_course(tx, candidates.front(), "course");
 }
 
-// Finds the lesson and its predecessor in the course, skipping vanished lessons.
+// Finds the lesson and its predecessor in the course, skipping lessons that were removed on Stepik.
 void set_trail_lesson(const std::vector<lesson>& structure, std::int64_t lesson_id, access_trail& trail)
 {
     const auto found = std::find_if(
@@ -181,13 +181,13 @@ nlohmann::json operator_advice_json(const access_trail& trail, stage current_sta
 }
 
 nlohmann::json explanation_json(const access_trail& trail, const texts::localizer& tr,
-    const reader& student_reads, const std::string& link_stepik)
+    const reader& student_reader, const std::string& link_stepik)
 {
     const auto current_stage = stage_of(trail);
     nlohmann::json out;
     nlohmann::json student;
     const auto day = [&](base::time_point at) {
-        return format_iso_date(at, student_reads);
+        return format_iso_date(at, student_reader);
     }; // as on the student's pages
     const auto explanation = explain_access(tr, trail, current_stage, day, link_stepik);
     student["sentence"] = explanation.sentence;
@@ -237,7 +237,7 @@ async::task<http::response> explain_access_route(gateway& app, api_call& call)
         throw request_error(
             error_kind::invalid, slug::missing_field, "Specify user (ID or email) or stepik_user.", "user");
 
-    reader student_reads;
+    reader student_reader;
     const auto trail = co_await app.db.snapshot([&](db::transaction& tx) {
         access_trail out;
         out.now = base::now();
@@ -255,13 +255,13 @@ async::task<http::response> explain_access_route(gateway& app, api_call& call)
         load_access_facts(
             tx, texts::localizer(app.pages.translations(), {requested_language.value_or("en")}), out);
         if (const auto profile = out.student.user_id ? load_profile(tx, *out.student.user_id) : std::nullopt)
-            student_reads.time_zone = profile->time_zone;
+            student_reader.time_zone = profile->time_zone;
         return out;
     });
     const auto language = response_language(call.request, requested_language, trail.student.locale);
-    const texts::localizer tr(app.pages.translations(), {language, student_reads.time_zone});
+    const texts::localizer tr(app.pages.translations(), {language, student_reader.time_zone});
     co_return http::response::json(
-        200, explanation_json(trail, tr, student_reads, app.urls.link_stepik_url()));
+        200, explanation_json(trail, tr, student_reader, app.urls.link_stepik_url()));
 }
 
 } // namespace coursegate::web_gateway

@@ -30,7 +30,7 @@ namespace {
 
 constexpr std::string_view analytics_path = "/admin/analytics";
 constexpr int analytics_rows_per_page = 100;
-constexpr int analytics_rows_per_chunk = 1000; // of a file
+constexpr int analytics_rows_per_chunk = 1000; // of a CSV export
 
 async::task<void> audit_csv_export(
     gateway& app, const actor& by, std::int64_t course_id, const std::string& table)
@@ -85,7 +85,7 @@ struct analytics_builder : page_translator
         if (std::ssize(unlocks) == period.days) // the list has no filter by hour or week
             for (std::size_t i = 0; i < unlocks.size(); ++i)
                 chart.points[i].path = "/admin/grants?course=" + std::to_string(course_id) +
-                                       "&day=" + format_iso_date(period.bounds[i], seen_by);
+                                       "&day=" + format_iso_date(period.bounds[i], page_reader);
         chart.series = {{text(msg("This period")), site::chart_style::bars, {unlocks.begin(), unlocks.end()}},
             {text(msg("Previous period")), site::chart_style::comparison,
                 {previous.begin(), previous.end()}}};
@@ -113,8 +113,8 @@ private:
         out["watched"] = number(stats.watched);
         out["finished"] = number(stats.finished);
         out["has_video"] = stats.has_video;
-        out["is_stuck"] = stats.is_unwatched();
-        out["stuck_text"] = stats.is_unwatched() ? unwatched_text(stats) : std::string();
+        out["is_unwatched"] = stats.is_unwatched();
+        out["unwatched_text"] = stats.is_unwatched() ? unwatched_text(stats) : std::string();
         out["passed_path"] = std::string(analytics_path) + "/students?course=" + course +
                              "&show=passed&lesson=" + std::to_string(stats.lesson_id);
         out["opened_path"] = "/admin/grants?course=" + course + "&lesson=" + std::to_string(stats.lesson_id) +
@@ -122,7 +122,7 @@ private:
         return out;
     }
 
-    // Opened, begun, watched to the end: of all lessons together.
+    // The funnel of all lessons together: videos unlocked, started, and watched to the end.
     void add_video_stats(nlohmann::json& out, const course_stats& stats) const
     {
         int watched_count = 0;
@@ -230,7 +230,7 @@ std::string segment_heading(
         {{"lesson", found == lessons.end() ? std::to_string(*params.lesson_id) : found->name()}});
 }
 
-// Those of the segment who have an account. Empty: no audience matches it.
+// The audience term that selects the segment's students who have an account. Empty if there is no such term.
 std::string segment_audience(const segment_params& params)
 {
     if (params.segment == student_segment::passed)
@@ -256,7 +256,7 @@ async::task<http::response> analytics_page(gateway& app, http::request& request,
     if (course_id)
         require_can_view(viewer, *course_id);
     const analytics_builder builder(app.pages, viewer);
-    const site::report_period period(days, builder.now(), builder.seen_by);
+    const site::report_period period(days, builder.now(), builder.page_reader);
     const auto rights = rights_of(viewer);
     const auto found = co_await app.db.snapshot(
         [&](db::transaction& tx) { return load_analytics_view(tx, rights, course_id, period); });
@@ -277,7 +277,7 @@ async::task<http::response> analytics_page(gateway& app, http::request& request,
     data["days"] = days;
     data["courses"] =
         course_filter_options(found.courses, found.chosen ? std::optional(found.chosen->id) : std::nullopt);
-    data["several"] = found.courses.size() > 1;
+    data["has_several_courses"] = found.courses.size() > 1;
     co_return render_admin_page(app, viewer, analytics_path, "analytics", std::move(data));
 }
 
@@ -290,7 +290,7 @@ async::task<http::response> analytics_csv(gateway& app, http::request& request, 
     query.reject_unread_fields();
     require_can_view(viewer, course_id);
     const analytics_builder builder(app.pages, viewer);
-    const auto days = recent_day_starts(base::now(), day_count, builder.seen_by);
+    const auto days = recent_day_starts(base::now(), day_count, builder.page_reader);
     course_stats stats;
     std::vector<int> unlocks;
     co_await app.db.snapshot([&](db::transaction& tx) {
@@ -300,12 +300,13 @@ async::task<http::response> analytics_csv(gateway& app, http::request& request, 
         else
             stats = load_course_stats(tx, course_id);
     });
-    const csv_writer csv(builder.seen_by.language);
+    const csv_writer csv(builder.page_reader.language);
     std::string out;
     if (table == "days") {
         out += csv.format_row({builder.text(msg("Day")), builder.text(msg("Access grants"))});
         for (std::size_t i = 0; i < unlocks.size(); ++i)
-            out += csv.format_row({format_iso_date(days[i], builder.seen_by), std::to_string(unlocks[i])});
+            out +=
+                csv.format_row({format_iso_date(days[i], builder.page_reader), std::to_string(unlocks[i])});
     }
     else {
         out += csv.format_row({builder.text(msg("Module")), builder.text(msg("Lesson")),
@@ -360,8 +361,8 @@ async::task<http::response> segment_students_page(gateway& app, http::request& r
     }
     data["none"] = found.empty();
     if (has_more)
-        data["further"] = std::string(analytics_path) + "/students" + segment_query_string(params) +
-                          "&after=" + std::to_string(found.back().stepik_user_id);
+        data["next_page_path"] = std::string(analytics_path) + "/students" + segment_query_string(params) +
+                                 "&after=" + std::to_string(found.back().stepik_user_id);
     co_return render_admin_page(app, viewer, analytics_path, "analytics_students", std::move(data));
 }
 
@@ -371,14 +372,15 @@ async::task<http::response> segment_students_csv(gateway& app, http::request& re
     site::require_can_export(viewer, right::students, {params.course_id});
     const analytics_builder builder(app.pages, viewer);
     const bool of_lesson = params.segment == student_segment::passed;
-    const csv_writer csv(builder.seen_by.language);
+    const csv_writer csv(builder.page_reader.language);
     std::vector<std::string> head{builder.text(msg("Stepik ID")), builder.text(msg("Email")),
         builder.text(msg("Name")), builder.text(msg("Joined")), builder.text(msg("Last seen on Stepik"))};
     if (of_lesson)
         head.push_back(builder.text(msg("Date passed (at the latest)")));
 
     auto cursor = std::make_shared<segment_params>(params);
-    auto next_chunk = [&app, cursor, csv, of_lesson, seen_by = builder.seen_by]() -> async::task<csv_chunk> {
+    auto next_chunk = [&app, cursor, csv, of_lesson,
+                          page_reader = builder.page_reader]() -> async::task<csv_chunk> {
         const auto rows = co_await app.db.transact([&](db::transaction& tx) {
             return list_segment_students(tx, cursor->course_id, cursor->segment, cursor->lesson_id,
                 cursor->after, analytics_rows_per_chunk);
@@ -387,10 +389,10 @@ async::task<http::response> segment_students_csv(gateway& app, http::request& re
         for (const auto& student : rows) {
             std::vector<std::string> cells{std::to_string(student.stepik_user_id),
                 display_email(student.email), student.name,
-                format_optional_time(student.date_joined, seen_by),
-                format_optional_time(student.last_viewed, seen_by)};
+                format_optional_time(student.date_joined, page_reader),
+                format_optional_time(student.last_viewed, page_reader)};
             if (of_lesson)
-                cells.push_back(format_optional_time(student.latest_passed_at, seen_by));
+                cells.push_back(format_optional_time(student.latest_passed_at, page_reader));
             out.rows += csv.format_row(cells);
         }
         out.is_last = rows.size() < static_cast<std::size_t>(analytics_rows_per_chunk);

@@ -28,7 +28,7 @@ namespace {
 
 constexpr std::string_view audit_log_path = "/admin/audit-log";
 constexpr int audit_rows_per_page = 50;
-constexpr int audit_rows_per_chunk = 1000; // of a file
+constexpr int audit_rows_per_chunk = 1000; // of a CSV export
 
 // What the reader asked to see.
 struct audit_log_params
@@ -56,9 +56,9 @@ struct audit_log_params
     }
 };
 
-time_range parse_day(const std::string& date, const char* field, const reader& seen_by)
+time_range parse_day(const std::string& date, const char* field, const reader& page_reader)
 {
-    const auto day = parse_day_range(date, seen_by);
+    const auto day = parse_day_range(date, page_reader);
     if (!day)
         throw invalid(field, "Invalid date. Use the format 2026-11-26.");
     return *day;
@@ -123,7 +123,8 @@ std::string audited_course_name(const audit_row& row, const std::vector<course>&
     return found == courses.end() ? std::string() : found->name();
 }
 
-// Other daemons name a person or a reason in the values of a row. Only the reader's own contacts are shown.
+// Fills in a missing reason or target user from the row's stored values, where other daemons put them. The page names
+// that user only if they are the reader's own contact.
 void read_stored_values(audit_row& row)
 {
     const auto stored =
@@ -177,16 +178,16 @@ async::task<http::response> audit_log_page(gateway& app, http::request& request,
         targets = {tx, viewer, out, &audit_row::target_id};
         return out;
     };
-    const auto alone = co_await app.user_limits.acquire_heavy_slot(base::to_string(viewer.user_id));
+    const auto heavy_slot = co_await app.user_limits.acquire_heavy_slot(base::to_string(viewer.user_id));
     auto rows = co_await app.db.snapshot(body);
     const bool has_more = drop_extra_row(rows, audit_rows_per_page);
     nlohmann::json data;
     data["courses"] = course_filter_options(courses, params.filter.course_id);
-    data["person_asked"] = params.filter.person.value_or("");
+    data["person_filter"] = params.filter.person.value_or("");
     data["action_options"] = audit_action_options(tr, params.filter.action.value_or(""));
-    data["target_asked"] = params.filter.target.value_or("");
-    data["from_asked"] = params.from.value_or("");
-    data["to_asked"] = params.to.value_or("");
+    data["target_filter"] = params.filter.target.value_or("");
+    data["from_filter"] = params.from.value_or("");
+    data["to_filter"] = params.to.value_or("");
     data["rows"] = nlohmann::json::array();
     for (const auto& row : rows) {
         data["rows"].push_back({{"when", tr.format_time(row.at)}, {"when_exactly", base::to_iso8601(row.at)},
@@ -206,12 +207,13 @@ async::task<http::response> audit_log_page(gateway& app, http::request& request,
     data["none"] = rows.empty();
     data["has_reasons"] =
         std::ranges::any_of(rows, [](const audit_row& row) { return !row.reason.value_or("").empty(); });
-    data["of_an_author"] = params.filter.visible_courses.has_value();
+    data["is_limited_to_own_courses"] = params.filter.visible_courses.has_value();
     const auto query = params.query_string();
     data["filtered"] = !query.empty();
     data["csv"] = std::string(audit_log_path) + "/csv" + (query.empty() ? "" : "?" + query.substr(1));
     if (has_more)
-        data["older"] = std::string(audit_log_path) + "?before=" + std::to_string(rows.back().id) + query;
+        data["older_page_path"] =
+            std::string(audit_log_path) + "?before=" + std::to_string(rows.back().id) + query;
     co_return render_admin_page(app, viewer, audit_log_path, "audit_log", std::move(data));
 }
 
@@ -224,25 +226,26 @@ async::task<http::response> audit_log_csv(gateway& app, http::request& request, 
         course_ids = audited_course_ids(list_visible_courses(tx, rights_of(viewer)));
         audit_download(tx, by, "audit_log.download", "audit_log", {{"asked", params.query_string()}});
     });
-    const auto seen_by = reader_of(viewer);
-    const auto text = [&](std::string_view msgid) { return app.pages.text(seen_by.language, msgid); };
-    const csv_writer csv(seen_by.language);
-    const auto top = csv.format_row({text(msg("Date and time")), text(msg("Who")), text(msg("Description")),
-        text(msg("Action")), text(msg("Target")), text(msg("Reason")), text(msg("IP address")),
-        text(msg("Old value")), text(msg("New value")), text(msg("Request ID")), text(msg("Recorded by"))});
+    const auto page_reader = reader_of(viewer);
+    const auto text = [&](std::string_view msgid) { return app.pages.text(page_reader.language, msgid); };
+    const csv_writer csv(page_reader.language);
+    const auto header_row = csv.format_row(
+        {text(msg("Date and time")), text(msg("Who")), text(msg("Description")), text(msg("Action")),
+            text(msg("Target")), text(msg("Reason")), text(msg("IP address")), text(msg("Old value")),
+            text(msg("New value")), text(msg("Request ID")), text(msg("Recorded by"))});
 
     auto cursor = std::make_shared<audit_log_params>(params);
-    auto next_chunk = [&app, cursor, csv, seen_by, course_ids]() -> async::task<csv_chunk> {
+    auto next_chunk = [&app, cursor, csv, page_reader, course_ids]() -> async::task<csv_chunk> {
         audit_titles titles;
         const auto rows = co_await app.db.transact([&](db::transaction& tx) {
             auto found = find_audit_rows(tx, cursor->filter, cursor->before, audit_rows_per_chunk);
             titles = load_audit_titles(tx, found, course_ids);
             return found;
         });
-        const page_translator tr(app.pages, seen_by);
+        const page_translator tr(app.pages, page_reader);
         csv_chunk out;
         for (const auto& row : rows)
-            out.rows += csv.format_row({format_date_time(row.at, seen_by), actor_label(row),
+            out.rows += csv.format_row({format_date_time(row.at, page_reader), actor_label(row),
                 audit_sentence(tr, row, titles), row.action, target_with_email(row), row.reason.value_or(""),
                 row.address.value_or(""), row.before.value_or(""), row.after.value_or(""), row.request_id,
                 row.daemon.value_or("")});
@@ -251,7 +254,7 @@ async::task<http::response> audit_log_csv(gateway& app, http::request& request, 
             cursor->before = rows.back().id;
         co_return out;
     };
-    co_return csv_stream("audit-log.csv", top, next_chunk);
+    co_return csv_stream("audit-log.csv", header_row, next_chunk);
 }
 
 async::task<http::response> audit_log_route(gateway& app, api_call& call)
@@ -265,7 +268,7 @@ async::task<http::response> audit_log_route(gateway& app, api_call& call)
     filter.daemon = query.text("daemon");
     filter.from = query.text("from", validate_time);
     filter.to = query.text("to", validate_time);
-    const auto before = query.id("cursor"); // the last row's
+    const auto before = query.id("cursor"); // the ID of the previous page's last row
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
     filter.visible_courses = call.staff.rights.viewable_courses();
@@ -278,7 +281,7 @@ async::task<http::response> audit_log_route(gateway& app, api_call& call)
         }
         return find_audit_rows(tx, filter, before, limit + 1);
     };
-    const auto alone = co_await app.user_limits.acquire_heavy_slot(caller_limit_key(call));
+    const auto heavy_slot = co_await app.user_limits.acquire_heavy_slot(caller_limit_key(call));
     const auto rows = co_await app.db.snapshot(body);
     co_await app.db.transact([&](db::transaction& tx) {
         audit_download(tx, call.by, "audit_log.download", "audit_log", {{"asked", "by the API"}});

@@ -18,7 +18,8 @@ namespace coursegate::web_gateway {
 namespace {
 
 using texts::msg;
-using audit_term = std::pair<std::string_view, std::string_view>; // as stored, and as read
+using audit_term =
+    std::pair<std::string_view, std::string_view>; // the stored word, and its translatable label
 
 // Parts of a target that people know by their number.
 constexpr auto numbered_audit_targets =
@@ -139,13 +140,13 @@ private:
             add(tr_.text(text, {{placeholder, value}}));
     }
 
-    void add_video_change(const json& previous, const json& now)
+    void add_video_change(const json& previous, const json& current)
     {
-        const auto& video = now.is_null() ? previous : now;
+        const auto& video = current.is_null() ? previous : current;
         const auto text =
-            now.is_null()        ? msg("Removed video “{video}” from lesson “{lesson}”")
+            current.is_null()    ? msg("Removed video “{video}” from lesson “{lesson}”")
             : previous.is_null() ? msg("Added video “{video}” to lesson “{lesson}”")
-            : member(previous, "boom_media") != member(now, "boom_media")
+            : member(previous, "boom_media") != member(current, "boom_media")
                 ? msg("Replaced video “{old}” with “{video}” in lesson “{lesson}”")
                 : msg("Changed the title or subscription of video “{video}” in lesson “{lesson}”");
         parts_.push_back(tr_.text(text, {{"video", video_name(video)}, {"old", video_name(previous)},

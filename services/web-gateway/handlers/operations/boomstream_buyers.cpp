@@ -55,7 +55,7 @@ std::vector<imported_buyer> import_or_ignore_buyers(db::transaction& tx, const a
         out.push_back({{}, {}, request_ignore_buyers(tx, by, course_id)});
         return out;
     }
-    const auto found = external_buyers_of(tx, scope, course_id, 0, max_imported, decision.buyer);
+    const auto found = external_buyers_of(tx, scope, course_id, /*skip=*/0, max_imported, decision.buyer);
     if (decision.buyer && (found.empty() || !found.front().user_id))
         throw request_error(error_kind::not_found, slug::user_not_found,
             "Buyer not found, or no student has their email address.", "buyer");
@@ -93,13 +93,13 @@ nlohmann::json refusals_view(const page_translator& tr, const std::vector<unfini
         }
     auto out = nlohmann::json::array();
     for (const auto& [reason, emails] : students)
-        out.push_back({{"emails", emails}, {"why", translate(tr, texts::phrase(reason))}});
+        out.push_back({{"emails", emails}, {"refusal", translate(tr, texts::phrase(reason))}});
     return out;
 }
 
 } // namespace
 
-// As import_or_ignore_buyers.
+// One transaction: a crash before COMMIT requests nothing, and after COMMIT boomstream-grant gets the request.
 async::task<http::response> add_devices_form(gateway& app, http::request& request, const visitor& viewer)
 {
     auto submitted = submitted_form(request);
@@ -131,7 +131,7 @@ async::task<http::response> external_buyers_page(gateway& app, http::request& re
         imports = unfinished_imports_of(tx, scope, course_id, max_imported);
         title = require_course(tx, course_id, "course").name();
         count = count_external_buyers(tx, scope, course_id);
-        return external_buyers_of(tx, scope, course_id, 0, max_buyers_shown);
+        return external_buyers_of(tx, scope, course_id, /*skip=*/0, max_buyers_shown);
     });
     const page_translator tr(app.pages, viewer);
     nlohmann::json data;
@@ -152,13 +152,13 @@ async::task<http::response> external_buyers_page(gateway& app, http::request& re
     };
     data["may_keep"] = offers(true);
     data["has_unknown_videos"] = offers(false);
-    data["may_take"] = offers(true) || offers(false);
+    data["may_import"] = offers(true) || offers(false);
     const bool is_importing = is_after_import && !imports.empty() && !imports.front().refusal;
     data["is_importing"] = is_importing;
     data["is_imported"] = is_after_import && imports.empty();
     data["refusals"] = refusals_view(tr, imports);
     data["may_decide"] = can_edit;
-    data["may_leave"] = can_edit && count.ignored < count.all;
+    data["may_ignore"] = can_edit && count.ignored < count.all;
     data["rows"] = nlohmann::json::array();
     for (const auto& buyer : found) {
         nlohmann::json item;
@@ -166,10 +166,10 @@ async::task<http::response> external_buyers_page(gateway& app, http::request& re
         item["email"] = buyer.email;
         item["student_path"] = buyer.user_id ? student_page_path(*buyer.user_id) : std::string();
         item["student"] = buyer.name.empty() ? buyer.email : buyer.name;
-        item["opens"] = describe_unlocked_lessons(tr, buyer);
+        item["unlocked_lessons"] = describe_unlocked_lessons(tr, buyer);
         item["until"] = buyer.ends_at ? tr.format_last_day(*buyer.ends_at) : tr.text(msg("no expiry date"));
-        item["takes"] = can_edit && buyer.can_import() && buyer.are_lessons_known();
-        item["takes_by_rules"] = can_edit && buyer.can_import() && !buyer.are_lessons_known();
+        item["can_import"] = can_edit && buyer.can_import() && buyer.are_lessons_known();
+        item["can_import_by_rules"] = can_edit && buyer.can_import() && !buyer.are_lessons_known();
         data["rows"].push_back(std::move(item));
     }
     data["more"] = count.all > max_buyers_shown;

@@ -52,7 +52,7 @@ nlohmann::json write_pause_json(db::transaction& tx, const page_translator& tr, 
     nlohmann::json out;
     out["may_switch"] = rights.repairs_all;
     const auto pause = find_write_pause(tx);
-    out["goes_on"] = !pause;
+    out["is_running"] = !pause;
     if (!pause)
         return out;
     const auto waiting = count_waiting_writes(tx, rights.viewable_courses());

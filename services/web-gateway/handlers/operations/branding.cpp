@@ -26,7 +26,7 @@ namespace {
 
 constexpr std::string_view default_accent = "#1a56c4"; // site.css's default: choosing it stores no color
 constexpr site::image_field logo_field{"logo", {256, 256, 100 * 1024}, images::encode_png};
-constexpr base::uuid any_admin{}; // people and the admin token share one turn for uploads
+constexpr base::uuid any_admin{}; // all logo uploads queue under this one ID
 
 std::string logo_path(const school_branding& branding)
 {
@@ -49,10 +49,10 @@ async::task<void> update_shop_links(gateway& app)
     const bool sells_anything =
         co_await app.db.read_once([&](db::transaction& tx) { return module_has_content(tx, shop.service); });
     auto terms = co_await app.db.read_once(list_seller_terms_paths);
-    auto now = site::current_school();
-    now.sells_anything = sells_anything;
-    now.terms = std::move(terms);
-    site::set_school(std::move(now));
+    auto current = site::current_school();
+    current.sells_anything = sells_anything;
+    current.terms = std::move(terms);
+    site::set_school(std::move(current));
 }
 
 std::string validate_accent(const std::string& text)
@@ -130,8 +130,8 @@ async::task<http::response> branding_page(gateway& app, http::request&, const vi
         const nlohmann::json data{{"is_shared", true}};
         co_return render_admin_page(app, viewer, "/admin/school", "branding", data);
     }
-    const auto now = co_await app.db.read_once(load_branding);
-    co_return render_branding_page(app, viewer, now);
+    const auto current = co_await app.db.read_once(load_branding);
+    co_return render_branding_page(app, viewer, current);
 }
 
 async::task<http::response> check_may_brand(gateway& app, http::request&, const visitor& viewer)
@@ -155,12 +155,12 @@ async::task<http::response> branding_form(gateway& app, http::request& request, 
         error = record_form_error(app.pages, viewer, rejection).sentence;
     }
     if (!error.empty()) {
-        const auto now = co_await app.db.read_once(load_branding);
-        co_return render_branding_page(app, viewer, now, error);
+        const auto current = co_await app.db.read_once(load_branding);
+        co_return render_branding_page(app, viewer, current, error);
     }
     const auto by = viewer.as_actor(request);
-    const auto now = co_await update_branding(app, by, params);
-    apply_branding(now);
+    const auto current = co_await update_branding(app, by, params);
+    apply_branding(current);
     co_return http::response::redirect("/admin/school");
 }
 
@@ -168,8 +168,8 @@ async::task<http::response> branding_route(gateway& app, api_call& call)
 {
     query_reader query(call.request);
     query.reject_unread_fields();
-    const auto now = co_await app.db.read_once(load_branding);
-    co_return http::response::json(200, branding_json(now));
+    const auto current = co_await app.db.read_once(load_branding);
+    co_return http::response::json(200, branding_json(current));
 }
 
 async::task<http::response> put_branding_route(gateway& app, api_call& call)
@@ -185,11 +185,11 @@ async::task<http::response> put_branding_route(gateway& app, api_call& call)
     if (file && !file->empty())
         file = co_await site::reencode_image(any_admin, logo_field, std::move(*file));
     params.logo = std::move(file);
-    school_branding now;
+    school_branding current;
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         save_branding(tx, call.by, params);
-        now = load_branding(tx);
-        return json_response(200, branding_json(now));
+        current = load_branding(tx);
+        return json_response(200, branding_json(current));
     });
 }
 

@@ -171,11 +171,11 @@ nlohmann::json redrive_preview_json(const page_translator& tr, const search_fiel
 {
     const auto processed_count =
         std::count_if(found.messages.begin(), found.messages.end(), [](const auto& m) { return m.is_done; });
-    const auto back = std::ssize(found.messages) - processed_count;
-    nlohmann::json out{{"back", ""}, {"done", ""}};
-    if (back > 0)
-        out["back"] =
-            tr.plural(msg("{n} message will be retried."), msg("{n} messages will be retried."), back);
+    const auto retry_count = std::ssize(found.messages) - processed_count;
+    nlohmann::json out{{"retry_text", ""}, {"done", ""}};
+    if (retry_count > 0)
+        out["retry_text"] =
+            tr.plural(msg("{n} message will be retried."), msg("{n} messages will be retried."), retry_count);
     if (processed_count > 0)
         out["done"] =
             tr.plural(msg("{n} was already processed and will be skipped and removed from this list."),
@@ -184,9 +184,9 @@ nlohmann::json redrive_preview_json(const page_translator& tr, const search_fiel
     auto kept = search;
     kept["queue"] = queue;
     kept.emplace("seen", base::to_iso8601(tr.now()));
-    out["kept"] = nlohmann::json::array();
+    out["hidden_fields"] = nlohmann::json::array();
     for (const auto& [name, value] : kept)
-        out["kept"].push_back({{"name", name}, {"value", value}});
+        out["hidden_fields"].push_back({{"name", name}, {"value", value}});
     return out;
 }
 
@@ -248,7 +248,7 @@ async::task<http::response> dead_letters_page(gateway& app, http::request& reque
     for (const auto& group : groups) {
         auto item = dead_letter_group_json(tr, search, group);
         item["number"] = data["groups"].size();
-        item["narrows"] = groups.size() > 1;
+        item["offers_group_filter"] = groups.size() > 1;
         item["rows"] = nlohmann::json::array();
         for (std::size_t i = 0; i < std::min(group.messages.size(), max_per_cause); ++i, ++ordinal) {
             const auto& message = listed_messages[ordinal];
@@ -256,7 +256,7 @@ async::task<http::response> dead_letters_page(gateway& app, http::request& reque
             row["path"] = "";
             if (group.messages.size() > 1 && !message.message_id.empty())
                 row["path"] = path_with_filter({{"queue", group.queue}}, "message", message.message_id);
-            row["inside"] = {{"type", message.type}, {"message_id", message.message_id},
+            row["details"] = {{"type", message.type}, {"message_id", message.message_id},
                 {"handler", message.handler}, {"reason", message.reason},
                 {"body", is_utf8(message.body) ? message.body : std::string("(binary data)")}};
             item["rows"].push_back(std::move(row));
@@ -276,7 +276,7 @@ async::task<http::response> dead_letters_form(gateway& app, http::request& reque
 {
     auto submitted = submitted_form(request);
     const auto search = read_search_fields([&](const char* name) { return submitted.text_if_sent(name); });
-    const bool forgets = submitted.text_or("do", "") == "discard";
+    const bool discards = submitted.text_or("do", "") == "discard";
     const auto by = actor_with_reason(viewer, request, submitted);
     submitted.reject_unread_fields();
     const auto filter = co_await build_dead_letter_filter(app, viewer, search);
@@ -286,7 +286,7 @@ async::task<http::response> dead_letters_form(gateway& app, http::request& reque
     const auto found = co_await search_dead_letters(app, queue, filter);
     if (found.messages.empty()) // pressed twice
         co_return http::response::redirect(std::string(dead_letters_path));
-    if (forgets) {
+    if (discards) {
         co_await discard_dead_letters(app, by, queue, filter, found);
         co_return http::response::redirect(std::string(dead_letters_section) + "?done=discarded");
     }
@@ -330,8 +330,8 @@ async::task<http::response> redrive_page(gateway& app, http::request& request, c
     const auto total = redrive->requeued_message_ids.size();
     const auto finished_count = result.done.size() + result.failed_again.size();
     data["total"] = total;
-    data["over"] = finished_count;
-    data["runs"] = finished_count < total;
+    data["finished_count"] = finished_count;
+    data["is_running"] = finished_count < total;
     data["progress"] = tr.text(
         msg("{done} of {total} messages"), {{"done", tr.number(static_cast<std::int64_t>(finished_count))},
                                                {"total", tr.number(static_cast<std::int64_t>(total))}});
@@ -351,7 +351,7 @@ async::task<http::response> redrive_page(gateway& app, http::request& request, c
         row["cause"] = dead_letter_cause(listed_messages[i]);
         data["rows"].push_back(std::move(row));
     }
-    data["cut"] = total + redrive->previously_processed.size() > listed_messages.size();
+    data["is_truncated"] = total + redrive->previously_processed.size() > listed_messages.size();
     const bool auto_refreshes = finished_count < total && tr.now() - redrive->at < auto_refresh_period;
     auto out = render_admin_page(app, viewer, dead_letters_section, "redrive", std::move(data));
     if (auto_refreshes)

@@ -135,16 +135,16 @@ async::task<http::response> redrive_route(gateway& app, api_call& call)
     std::optional<std::string> student;
     auto filter =
         read_dead_letter_filter(&body_reader::optional_text, body, body.optional_integer("course"), student);
-    const bool forgets = body.optional_flag("discard").value_or(false);
-    const bool is_dry = body.optional_flag("dry_run").value_or(false);
+    const bool discards = body.optional_flag("discard").value_or(false);
+    const bool dry_run = body.optional_flag("dry_run").value_or(false);
     call.by.reason = body.reason();
     body.reject_unread_fields();
     if (student)
         filter.people = co_await require_matching_people(app, call, *student);
     const auto found = co_await search_dead_letters(app, queue, filter);
-    if (is_dry)
+    if (dry_run)
         co_return http::response::json(200, {{"discarded", 0}, {"has_more", found.more}});
-    if (forgets) {
+    if (discards) {
         co_await discard_dead_letters(app, call.by, queue, filter, found);
         co_return http::response::json(200, {{"discarded", found.messages.size()}, {"has_more", found.more}});
     }

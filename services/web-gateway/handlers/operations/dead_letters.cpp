@@ -28,26 +28,26 @@ std::string truncate_body(std::string text)
     return text + " …";
 }
 
-failed_message parse_dead_letter(const amqp::dead_letter& letter)
+failed_message parse_dead_letter(const amqp::dead_letter& dead_message)
 {
     failed_message out;
-    out.message_id = letter.message_id;
-    out.type = letter.type;
-    out.reason = letter.reason();
-    out.handler = letter.header("x-handler");
-    out.error = letter.header("x-last-error");
-    if (const auto at = base::parse_iso8601(letter.header("x-first-failed-at")); at.has_value())
+    out.message_id = dead_message.message_id;
+    out.type = dead_message.type;
+    out.reason = dead_message.reason();
+    out.handler = dead_message.header("x-handler");
+    out.error = dead_message.header("x-last-error");
+    if (const auto at = base::parse_iso8601(dead_message.header("x-first-failed-at")); at.has_value())
         out.failed_at = *at;
     // parse only once: there may be thousands
-    const auto event = nlohmann::json::parse(letter.body, nullptr, false);
+    const auto event = nlohmann::json::parse(dead_message.body, nullptr, false);
     if (!event.is_object() || !event.contains("data"))
         return out;
-    feed_record about;
-    set_subject_ids(about, event["data"]);
-    out.course_id = about.course_id;
-    out.lesson_id = about.lesson_id;
-    out.stepik_user_id = about.stepik_user_id;
-    out.user_id = about.user_id;
+    feed_record subject;
+    set_subject_ids(subject, event["data"]);
+    out.course_id = subject.course_id;
+    out.lesson_id = subject.lesson_id;
+    out.stepik_user_id = subject.stepik_user_id;
+    out.user_id = subject.user_id;
     if (const auto type = event.find("type"); type != event.end() && type->is_string())
         out.type = type->get<std::string>();
     return out;
@@ -92,15 +92,16 @@ async::task<dead_letter_matches> dead_letters::search(std::string queue, dead_le
     const auto load = [broker = broker_, queue, filter = std::move(filter)] {
         dead_letter_matches out;
         std::size_t scanned = 0;
-        amqp::dead_letters(broker).for_each_message(queue, max_scanned, [&](const amqp::dead_letter& letter) {
-            ++scanned;
-            auto message = parse_dead_letter(letter);
-            if (!filter.matches(message))
-                return;
-            if (out.messages.size() < max_bodies)
-                message.body = truncate_body(without_notification_content(letter.body));
-            out.messages.push_back(std::move(message));
-        });
+        amqp::dead_letters(broker).for_each_message(
+            queue, max_scanned, [&](const amqp::dead_letter& dead_message) {
+                ++scanned;
+                auto message = parse_dead_letter(dead_message);
+                if (!filter.matches(message))
+                    return;
+                if (out.messages.size() < max_bodies)
+                    message.body = truncate_body(without_notification_content(dead_message.body));
+                out.messages.push_back(std::move(message));
+            });
         out.more = scanned == max_scanned;
         return out;
     };

@@ -14,7 +14,7 @@ inline constexpr std::chrono::seconds disk_check_interval{30};
 // of a hosting platform is not the operator's concern.
 bool is_database_on_this_machine(std::string_view url);
 
-// Records each disk that is low on space. The record expires by itself.
+// Records each disk that is low on space. The record is a lease, which expires unless the next check renews it.
 async::task<void> check_disk_space(db::pool& db);
 
 } // namespace coursegate::web_gateway

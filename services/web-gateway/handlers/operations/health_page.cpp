@@ -55,7 +55,7 @@ std::string failure_reason_text(const page_translator& tr, const std::string& re
     return translate(tr, faults::describe_boomstream_error(reason));
 }
 
-// "3 missing, 1 too many": what an audit found, or how it stands.
+// "3 missing, 1 too many": what an audit found, or its state if it has not finished.
 std::string audit_result_text(const page_translator& tr, const boomstream_audit& audit)
 {
     if (audit.state == audit_state::failed)
@@ -119,7 +119,7 @@ std::vector<retried_grant> retry_failed_grants(
     return out;
 }
 
-// Where the grants of one cause are listed and asked for again.
+// Where the grants of one cause are listed and retried.
 std::string failures_page_path(const failure_cause& cause)
 {
     return "/admin/problems/failures?course=" + std::to_string(cause.course_id) +
@@ -194,7 +194,7 @@ async::task<bool> add_dead_letters(gateway& app, const page_translator& tr, std:
     catch (const async::busy&) {
         is_broker_down = true;
     }
-    site::alert alert{"dead-letters", false,
+    site::alert alert{"dead-letters", /*is_critical=*/false,
         tr.text(is_broker_down ? msg("The message broker is unavailable. Reload the page in a moment.")
                                : msg("Failed messages"))};
     if (!is_broker_down)
@@ -210,7 +210,8 @@ async::task<bool> add_dead_letters(gateway& app, const page_translator& tr, std:
     co_return true;
 }
 
-// A module with a section here watches the daemons more closely than the core can.
+// Whether an enabled module adds a section to this page. It then reports the daemons' state in place of
+// list_offline_daemons().
 bool has_health_module()
 {
     return std::ranges::any_of(slices::enabled_slices(), [](const slices::slice& slice) {
@@ -251,15 +252,16 @@ std::vector<site::alert> health_alerts(const page_translator& tr, const health_v
 {
     std::vector<site::alert> out;
     add_daemon_alert(out,
-        {"offline", true,
+        {"offline", /*is_critical=*/true,
             tr.text(msg(
                 "A service is not running, or cannot reach the database. Ask the server administrator to check it."))},
         view.offline_daemons, rights_of(viewer));
     add_daemon_alert(out,
-        {"silent", false, tr.text(msg("A service is not responding, so its checks are missing here."))},
+        {"silent", /*is_critical=*/false,
+            tr.text(msg("A service is not responding, so its checks are missing here."))},
         view.silent_daemons, rights_of(viewer));
     for (const auto& problem : view.problems)
-        if (problem.kind->name != "writes_paused" && // this page has more to say about it
+        if (problem.kind->name != "writes_paused" && // health_page() adds a fuller alert
             out.emplace_back(problem_alert(tr, problem, viewer, links)).button.path == health_path)
             out.back().button = {};
     return out;
@@ -286,7 +288,7 @@ nlohmann::json summary_json(
 
 site::alert missing_mail_alert(const page_translator& tr)
 {
-    site::alert out{"mail", false, tr.text(msg("No mail server is set up"))};
+    site::alert out{"mail", /*is_critical=*/false, tr.text(msg("No mail server is set up"))};
     out.details = {tr.text(msg(
         "Tickets, order confirmations and messages reach only people who use the Telegram bot. The server administrator can set a mail server with SMTP_URL."))};
     return out;
@@ -303,7 +305,7 @@ async::task<http::response> health_page(gateway& app, http::request& request, co
     const page_translator tr(app.pages, viewer);
     co_await app.db.snapshot([&](db::transaction& tx) {
         found = {list_visible_courses(tx, rights), list_staff_problems(tx, rights, max_shown),
-            failures_by_cause(tx, rights.viewable_courses(), 0, max_shown),
+            failures_by_cause(tx, rights.viewable_courses(), /*skip=*/0, max_shown),
             recent_boomstream_audits(tx, rights.viewable_courses()),
             faults::load_readiness(tx, rights.viewable_courses())};
         links = {tx, viewer, found.problems, &staff_problem::user_id};
@@ -337,7 +339,7 @@ async::task<http::response> health_page(gateway& app, http::request& request, co
     const bool is_paused = data["writes"].contains("paused");
     if (is_paused)
         alerts.insert(alerts.begin(),
-            {"paused", true,
+            {"paused", /*is_critical=*/true,
                 tr.text(msg("Boomstream updates are paused, so new videos wait to be unlocked.")),
                 {data["writes"]["paused"].value("waits", "")}, {}, {},
                 {data["writes"]["paused"].value("sentence", ""),
@@ -408,7 +410,7 @@ async::task<http::response> retry_failed_grants_form(
     co_return http::response::redirect(std::string(health_path) + "?done=retried");
 }
 
-// As above.
+// One transaction: a crash before COMMIT requests nothing, and after COMMIT boomstream-grant gets the request.
 async::task<http::response> reconcile_form(gateway& app, http::request& request, const visitor& viewer)
 {
     auto submitted = submitted_form(request);
@@ -419,10 +421,10 @@ async::task<http::response> reconcile_form(gateway& app, http::request& request,
         by = actor_with_reason(viewer, request, submitted);
     submitted.reject_unread_fields();
     require_can_repair(viewer, course_id);
-    constexpr int budget = 1000; // repairs; a larger difference should be reviewed before a second request
+    constexpr int max_repairs = 1000; // a larger difference should be reviewed before a second request
     co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, course_id, "course");
-        request_boomstream_audit(tx, by, course_id, !repairs, budget);
+        request_boomstream_audit(tx, by, course_id, /*dry_run=*/!repairs, max_repairs);
     });
     co_return http::response::redirect(std::string(health_path) + "?done=audit");
 }

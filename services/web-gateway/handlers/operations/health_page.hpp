@@ -1,10 +1,9 @@
 // /admin/problems, the Health page: what needs a person, what is retried automatically, what other daemons report,
 // and the ways to repair.
 //
-// The page is needed most when a daemon is down, so the gateway serves it, as it does the other daemons'
-// scripts. Without monitoring, the page names the daemons that hold no database connection.
-// /admin/problems/students lists the students affected by a video's status, a delayed Boomstream call, a
-// failing sync or a missing Stepik token.
+// The page is needed most when a daemon is down, so the gateway serves it itself. Without monitoring, the page names
+// the daemons that hold no database connection. /admin/problems/students lists the students affected by a video's
+// status, a delayed Boomstream call, a failing sync or a missing Stepik token.
 #pragma once
 
 #include "handlers/middleware/api_auth.hpp"
@@ -16,7 +15,7 @@ namespace coursegate::web_gateway {
 async::task<http::response> health_page(gateway& app, http::request& request, const visitor& viewer);
 // GET /admin/problems/failures?course=&for=person|itself&reason=
 async::task<http::response> failures_page(gateway& app, http::request& request, const visitor& viewer);
-// POST /admin/problems/failures: the grants are asked for again, each once
+// POST /admin/problems/failures: retries each of these grants once
 async::task<http::response> retry_failed_grants_form(
     gateway& app, http::request& request, const visitor& viewer);
 // POST /admin/problems/audits

@@ -89,7 +89,7 @@ constexpr auto grant_cause_labels = std::to_array<labeled_value>({
     {"entitled", msg("bought or given")},
     {"backfill", msg("for earlier progress")},
 });
-// The causes that are no rule are a review, an entitlement and earlier progress.
+// Three causes are not access rules: on_review, entitled and backfill.
 static_assert(grant_cause_labels.size() == courses::rule_kinds.size() + 3, "each access rule is a cause");
 static_assert(
     grant_cause_labels.size() == base::enumerators<events::grant_cause>.size() - 1, "`unknown` has no label");
@@ -185,7 +185,7 @@ private:
     std::string elapsed_text(
         const std::optional<base::time_point>& start, const std::optional<base::time_point>& end) const
     {
-        return start && end ? format_duration(*end - *start, pages_, seen_by) : std::string();
+        return start && end ? format_duration(*end - *start, pages_, page_reader) : std::string();
     }
 
     nlohmann::json row_json(
@@ -196,7 +196,7 @@ private:
         const auto changed = grant.updated_at     ? grant.updated_at
                              : grant.confirmed_at ? grant.confirmed_at
                                                   : grant.queued_at;
-        out["when"] = changed ? pages_.format_time(*changed, now, seen_by) : std::string();
+        out["when"] = changed ? pages_.format_time(*changed, now, page_reader) : std::string();
         out["when_exactly"] = changed ? base::to_iso8601(*changed) : std::string();
         links.add_with_email(out, grant.user_id, grant.email);
         out["initials"] = initials_of(name_or_email(links.name(grant.user_id), grant.email));
@@ -215,19 +215,20 @@ private:
         const auto* cause =
             grant.cause ? find_label(grant_cause_labels, base::name_of(*grant.cause)) : nullptr;
         out["cause"] = cause != nullptr ? text(cause->text) : std::string();
-        out["in_detail"] = shows_stages_;
+        out["shows_timings"] = shows_stages_;
         // Stepik gives no time for a pass. We only know that the previous read did not have it.
-        out["to_seen"] = elapsed_text(grant.earliest_passed_at, grant.seen_at);
+        out["time_to_detect"] = elapsed_text(grant.earliest_passed_at, grant.seen_at);
         const auto known = grant.seen_at ? grant.seen_at : grant.queued_at;
-        out["to_asked"] = elapsed_text(known, grant.requested_at);
-        out["to_confirmed"] =
+        out["time_to_request"] = elapsed_text(known, grant.requested_at);
+        out["time_to_confirm"] =
             elapsed_text(grant.requested_at ? grant.requested_at : known, grant.confirmed_at);
         const bool is_fresh = grant.priority == events::call_priority::fresh;
         // A reopened lesson gets no new notification, so an earlier notified_at belongs to the first opening.
         const bool is_notified = is_fresh && grant.notified_at >= grant.confirmed_at;
-        out["to_notified"] =
+        out["time_to_notify"] =
             is_notified ? elapsed_text(grant.confirmed_at, grant.notified_at) : std::string();
-        out["in_all"] = is_fresh ? elapsed_text(grant.earliest_passed_at, grant.confirmed_at) : std::string();
+        out["total_time"] =
+            is_fresh ? elapsed_text(grant.earliest_passed_at, grant.confirmed_at) : std::string();
         return out;
     }
 
@@ -317,7 +318,7 @@ public:
         const auto clock = std::chrono::steady_clock::now();
         const bool with_times =
             rights_of(viewer_).sees_all && clock - latency_sent_at_ >= latency_update_interval;
-        const auto hours = hours_of_today(now, builder_.seen_by);
+        const auto hours = hours_of_today(now, builder_.page_reader);
         std::vector<live_grant> grants;
         site::contact_links links;
         std::vector<latency_percentiles> times;
@@ -343,7 +344,7 @@ public:
             latency_sent_at_ = clock;
             out += format_event({}, "times",
                 app_.pages.render_partial("unlock_latency",
-                    todays_unlock_latency_json(app_.pages, builder_, times), builder_.seen_by));
+                    todays_unlock_latency_json(app_.pages, builder_, times), builder_.page_reader));
         }
         if (!grants.empty() || !affected.ids.empty())
             out += format_event(id, "grants", changed_rows_payload(affected, grants, links, now));
@@ -367,7 +368,7 @@ private:
         nlohmann::json data;
         data["rows"] = builder_.rows_json(grants, links, now);
         nlohmann::json out;
-        out["html"] = app_.pages.render_partial("grant_rows", data, builder_.seen_by);
+        out["html"] = app_.pages.render_partial("grant_rows", data, builder_.page_reader);
         out["gone"] = nlohmann::json::array();
         for (const auto& id : affected.ids)
             if (std::none_of(
@@ -391,11 +392,11 @@ async::task<http::response> live_grants_page(gateway& app, http::request& reques
     const auto params = parse_grant_list_params(request, viewer);
     const auto now = base::now();
     const grant_table_builder builder(app.pages, viewer);
-    const auto hours = hours_of_today(now, builder.seen_by);
+    const auto hours = hours_of_today(now, builder.page_reader);
     const auto rights = rights_of(viewer);
     auto body = [&](db::transaction& tx) { return load_grants_view(tx, viewer, params, hours); };
     const auto searcher = params.filter.student ? base::to_string(viewer.user_id) : std::string();
-    const auto alone = co_await app.user_limits.acquire_heavy_slot(searcher);
+    const auto heavy_slot = co_await app.user_limits.acquire_heavy_slot(searcher);
     auto found = co_await app.db.snapshot(body);
     const bool has_more = found.grants.size() > static_cast<std::size_t>(grants_per_page);
     if (has_more)
@@ -404,30 +405,31 @@ async::task<http::response> live_grants_page(gateway& app, http::request& reques
     auto data = todays_unlock_latency_json(app.pages, builder, found.times);
     data["rows"] = builder.rows_json(found.grants, found.links, now);
     data["none"] = found.grants.empty();
-    data["in_detail"] = rights.sees_all; // percentiles and stages are for those who run the site
+    data["shows_timings"] = rights.sees_all; // percentiles and stages are for those who run the site
     data["courses"] = course_filter_options(found.courses, params.filter.course_id);
     data["states"] = filter_options(
         builder, grant_state_labels, params.filter.state ? base::name_of(*params.filter.state) : "");
     data["causes"] = filter_options(
         builder, grant_cause_labels, params.filter.cause ? base::name_of(*params.filter.cause) : "");
-    data["student_asked"] = params.filter.student.value_or("");
-    data["lesson_asked"] = params.filter.lesson_id ? std::to_string(*params.filter.lesson_id) : std::string();
-    data["day_asked"] = params.day.value_or("");
+    data["student_filter"] = params.filter.student.value_or("");
+    data["lesson_filter"] =
+        params.filter.lesson_id ? std::to_string(*params.filter.lesson_id) : std::string();
+    data["day_filter"] = params.day.value_or("");
     const auto query = params.query_string();
     data["filtered"] = !query.empty();
     if (has_more)
-        data["older"] =
+        data["older_page_path"] =
             std::string(grants_path) + "?cursor=" + cursor_after(found.grants.back().grant_id) + query;
     // Only the first page is live.
     if (!params.before) {
         data["stream"] = std::string(grants_path) + "/stream?from=" + found.cursor + query;
-        const values open{{"n", "{n}"}}; // the script fills in the count
-        data["say_new"] = builder.text(msg("Show new rows: {n}"), open);
-        data["say_heard"] = builder.text(msg("New rows: {n}"), open);
-        data["say_live"] = builder.text(msg("Live updates"));
-        data["say_broken"] =
+        const values keep_placeholder{{"n", "{n}"}}; // the script fills in the count
+        data["new_rows_text"] = builder.text(msg("Show new rows: {n}"), keep_placeholder);
+        data["announcement_text"] = builder.text(msg("New rows: {n}"), keep_placeholder);
+        data["live_text"] = builder.text(msg("Live updates"));
+        data["reconnecting_text"] =
             builder.text(msg("Connection lost. Reconnecting automatically; no updates will be missed."));
-        data["say_over"] = builder.text(msg("Live updates have stopped. Reload the page."));
+        data["stopped_text"] = builder.text(msg("Live updates have stopped. Reload the page."));
     }
     co_return render_admin_page(app, viewer, grants_path, "grants", std::move(data));
 }

@@ -1,5 +1,6 @@
 // Handles audit_entry_created: writes a change that a person made in another daemon into the audit log. The row names the
-// daemon whose broker login published the event. An action outside that daemon's `audits` is a dead letter.
+// daemon whose broker login published the event. An action that is not listed under `audits` in that daemon's
+// slice.json is dead-lettered.
 #pragma once
 
 #include "coursegate/db/pool.hpp"

@@ -46,7 +46,7 @@ void name_lesson(site::alert& alert, const texts::localizer& tr, const staff_pro
         alert.facts.front() = tr.plural(
             msg("{n} student cannot watch it"), msg("{n} students cannot watch it"), problem.people);
     alert.cause = translate(tr, problem.headline());
-    // The lesson's row says what a remedy does before it offers it.
+    // The button leads to the lesson's row, which explains a remedy before the author applies it.
     alert.button = {
         tr.text(msg("View lesson")), path_of_lesson_row(problem.course_id.value_or(0), *problem.lesson_id)};
     for (const auto& [kind, label] : lesson_buttons)

@@ -22,7 +22,7 @@ namespace {
 
 constexpr int problem_students_per_page = 200;
 
-// Those of the view catalog.problem_students.
+// The kinds of problem in the view catalog.problem_students.
 constexpr std::string_view kinds_with_students[] = {"video_missing", "video_not_in_subscription",
     "video_processing", "video_not_checked", "lesson_without_video", "students_not_connected", "plan_limit",
     "videos_waiting", "revocations_failing", "boomstream", "stepik", "stepik_unavailable", "sweeps_late",
@@ -43,7 +43,7 @@ std::string_view blocked_reason_of(courses::task_state state)
     return texts::msg("Closed on Stepik");
 }
 
-// Each of the student's lessons has the form of the contact's page that unlocks it.
+// The student's blocked lessons, each with the fields of a form that unlocks it.
 nlohmann::json blocked_lessons_json(
     const site::page_translator& tr, const std::vector<blocked_video>& all, const base::uuid& user_id)
 {
@@ -51,7 +51,7 @@ nlohmann::json blocked_lessons_json(
     for (const auto& video : all)
         if (video.user_id == user_id)
             out.push_back({{"student_id", base::to_string(user_id)}, {"lesson_id", video.lesson_id},
-                {"lesson", video.lesson_title}, {"why", tr.text(blocked_reason_of(video.state))},
+                {"lesson", video.lesson_title}, {"blocked_reason", tr.text(blocked_reason_of(video.state))},
                 {"once", base::to_string(base::new_uuid())}});
     return out;
 }

@@ -1,4 +1,4 @@
-// Lists the students whom a problem of the main job keeps from watching.
+// Lists the students who cannot watch a video because of a problem with syncing or unlocking.
 #pragma once
 
 #include "handlers/middleware/gateway_context.hpp"
@@ -8,7 +8,8 @@
 
 namespace coursegate::web_gateway {
 
-// A list of students that belongs to no problem, because nothing is broken. Today links to it.
+// The kind for students who cannot finish a lesson's tasks. It is not a problem on the Health page, because nothing is
+// broken. Today links to it.
 inline constexpr std::string_view stuck_on_tasks = "stuck_on_tasks";
 
 std::string students_path_of(std::int64_t course_id, std::string_view kind);

@@ -119,9 +119,9 @@ async::task<redrive_result> load_redrive_result(gateway& app, redrive job)
     // the queue looks empty, and nothing has failed again yet.
     const bool has_begun = !handled.empty() || base::now() - job.at > redrive_start_delay;
     const auto queues = co_await app.dead_letters.list();
-    const bool any =
+    const bool has_dead_letters =
         std::any_of(queues.begin(), queues.end(), [&](const auto& q) { return q.first == job.queue; });
-    if (has_begun && any && !rest.ids.empty()) {
+    if (has_begun && has_dead_letters && !rest.ids.empty()) {
         auto found = co_await app.dead_letters.search(job.queue, rest);
         out.failed_again = std::move(found.messages);
     }

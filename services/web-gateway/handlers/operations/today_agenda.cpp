@@ -123,8 +123,8 @@ struct agenda_writer
         lines.back().count = count;
         lines.back().total = total;
         if (line.is_critical)
-            lines.back().alert = {
-                line.kind, true, lines.back().sentence, {facts}, {tr.text(line.link), oldest->path}};
+            lines.back().alert = {line.kind, /*is_critical=*/true, lines.back().sentence, {facts},
+                {tr.text(line.link), oldest->path}};
     }
 
     void add_module_agenda_lines(db::transaction& tx, base::time_point midnight) const
@@ -271,16 +271,16 @@ nlohmann::json agenda_line_json(const agenda_line& line)
 async::task<http::response> today_route(gateway& app, api_call& call)
 {
     query_reader query(call.request);
-    reader seen_by;
+    reader page_reader;
     const auto requested_language = query.language();
-    seen_by.time_zone = query.text("time_zone").value_or(seen_by.time_zone);
+    page_reader.time_zone = query.text("time_zone").value_or(page_reader.time_zone);
     query.reject_unread_fields();
-    if (!is_time_zone(seen_by.time_zone))
+    if (!is_time_zone(page_reader.time_zone))
         throw invalid("time_zone", "Invalid time zone. Use a name such as Europe/Kyiv.");
-    seen_by.language = response_language(
+    page_reader.language = response_language(
         call.request, requested_language, call.viewer.language.empty() ? "en" : call.viewer.language);
-    const page_translator tr(app.pages, seen_by);
-    const auto days = recent_day_starts(tr.now(), 1, seen_by);
+    const page_translator tr(app.pages, page_reader);
+    const auto days = recent_day_starts(tr.now(), 1, page_reader);
     const auto found = co_await app.db.snapshot(
         [&](db::transaction& tx) { return read_agenda(tx, call.viewer, tr, list_courses(tx), days); });
     nlohmann::json out{{"headline", found.headline}, {"lines", nlohmann::json::array()}};

@@ -27,7 +27,7 @@ struct agenda_line
     std::string sentence;
     std::string facts; // may be empty
     std::vector<action> actions;
-    bool is_news = false;               // something has happened, and nothing waits
+    bool is_news = false;               // it only informs, and needs no action
     std::string cause{};                // of a problem, often in the provider's words; may be empty
     std::string advice{};               // the remedy of a problem
     action contact{};                   // a name in `sentence`, and that contact's page; may be empty

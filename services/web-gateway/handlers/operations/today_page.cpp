@@ -95,8 +95,9 @@ nlohmann::json activity_json(const pages& renderer, const page_translator& tr, c
         {"passed", tr.number(today.passes.back())}, {"yesterday", tr.number(today.passes.at(days_shown - 2))},
         {"in_month", tr.number(std::reduce(today.passes.begin(), today.passes.end()))}};
     if (!view.latency.empty()) {
-        const auto text = format_duration(
-            std::chrono::milliseconds(std::llround(view.latency.front().p50 * 1000)), renderer, tr.seen_by);
+        const auto text =
+            format_duration(std::chrono::milliseconds(std::llround(view.latency.front().p50 * 1000)),
+                renderer, tr.page_reader);
         const auto unit = text.find_last_of("0123456789") + 1;
         out["median"] = {{"number", text.substr(0, unit)}, {"unit", text.substr(unit)},
             {"is_sample", view.latency.front().is_sample}};
@@ -147,7 +148,7 @@ nlohmann::json linked_line_json(const agenda_line& line)
     return out;
 }
 
-// Critical problems are alerts above the cards. Warnings open the list of what needs attention.
+// Critical problems are alerts above the cards. Warnings come first in the card "Needs attention".
 void add_agenda(nlohmann::json& data, const std::vector<agenda_line>& lines)
 {
     std::vector<site::alert> critical, warnings;
@@ -225,7 +226,7 @@ async::task<http::response> today_page(gateway& app, http::request& request, con
 {
     query_reader(request).reject_unread_fields();
     const page_translator tr(app.pages, viewer);
-    const site::report_period period(days_shown, tr.now(), tr.seen_by);
+    const site::report_period period(days_shown, tr.now(), tr.page_reader);
     const auto view = co_await app.db.snapshot(
         [&](db::transaction& tx) { return load_today_view(tx, viewer, tr, period.bounds); });
 
@@ -239,16 +240,16 @@ async::task<http::response> today_page(gateway& app, http::request& request, con
     for (const auto id : waiting)
         data["waiting"].push_back({{"course_id", id}});
     data["readiness"] = readiness_json(tr, view.readiness);
-    data["runs"] = !view.courses.empty();
-    data["starts"] = view.courses.empty() && waiting.empty();
+    data["has_courses"] = !view.courses.empty();
+    data["has_no_course_yet"] = view.courses.empty() && waiting.empty();
     for (const auto& step : view.steps) {
         const auto step_course = std::find_if(view.courses.begin(), view.courses.end(),
             [&](const course& candidate) { return candidate.id == step.course_id; });
-        const auto reading = view.sync_health.find(step.course_id);
+        const auto course_sync = view.sync_health.find(step.course_id);
         if (!rights.can_edit(step.course_id))
             continue;
         data["first_steps"] = setup_checklist_json(tr, app, *step_course, step,
-            reading == view.sync_health.end() ? std::nullopt : std::optional(reading->second));
+            course_sync == view.sync_health.end() ? std::nullopt : std::optional(course_sync->second));
         if (!data["first_steps"].is_null()) {
             data["first_steps"]["is_named"] = true;
             // Once videos unlock, the figures matter more than the remaining steps.
@@ -268,10 +269,10 @@ async::task<http::response> today_page(gateway& app, http::request& request, con
 
 async::task<http::response> staff_updates_stream(gateway& app, http::request& request, const visitor& viewer)
 {
-    constexpr std::int64_t oldest = 1000;                   // seconds; a page polls more often anyway
+    constexpr std::int64_t max_page_age_seconds = 1000;     // seconds; a page polls more often anyway
     constexpr std::chrono::milliseconds batch_window{3000}; // the first event is sent at once
     query_reader query(request);
-    const std::chrono::seconds age{std::min(query.id("age").value_or(1), oldest)};
+    const std::chrono::seconds age{std::min(query.id("age").value_or(1), max_page_age_seconds)};
     query.reject_unread_fields();
     feed_filter filter;
     filter.visible_courses = rights_of(viewer).viewable_courses();

@@ -21,7 +21,7 @@ std::int64_t to_milliseconds(double seconds)
 
 std::string format_seconds(const pages& renderer, const page_translator& tr, double seconds)
 {
-    return format_duration(std::chrono::milliseconds(to_milliseconds(seconds)), renderer, tr.seen_by);
+    return format_duration(std::chrono::milliseconds(to_milliseconds(seconds)), renderer, tr.page_reader);
 }
 
 site::chart_series latency_series(std::string name, site::chart_style style,
@@ -42,7 +42,7 @@ nlohmann::json unlock_latency_json(const pages& renderer, const page_translator&
     const site::report_period& period, const std::vector<latency_percentiles>& all,
     const std::vector<latency_percentiles>& previous)
 {
-    nlohmann::json out{{"any", !all.empty()}, {"is_today", period.days == 1}};
+    nlohmann::json out{{"has_latencies", !all.empty()}, {"is_today", period.days == 1}};
     if (all.empty())
         return out;
     const auto& overall = all.front();
@@ -78,7 +78,7 @@ nlohmann::json unlock_latency_json(const pages& renderer, const page_translator&
 nlohmann::json todays_unlock_latency_json(
     const pages& renderer, const page_translator& tr, const std::vector<latency_percentiles>& all)
 {
-    return unlock_latency_json(renderer, tr, site::report_period(1, base::now(), tr.seen_by), all, {});
+    return unlock_latency_json(renderer, tr, site::report_period(1, base::now(), tr.page_reader), all, {});
 }
 
 async::task<http::response> unlock_latency_route(gateway& app, api_call& call)
@@ -86,15 +86,15 @@ async::task<http::response> unlock_latency_route(gateway& app, api_call& call)
     query_reader query(call.request);
     live_filter filter;
     filter.course_id = query.id("course");
-    reader seen_by;
-    seen_by.time_zone = query.text("time_zone").value_or(seen_by.time_zone);
+    reader page_reader;
+    page_reader.time_zone = query.text("time_zone").value_or(page_reader.time_zone);
     query.reject_unread_fields();
-    if (!is_time_zone(seen_by.time_zone))
+    if (!is_time_zone(page_reader.time_zone))
         throw invalid("time_zone", "Invalid time zone. Use a name such as Europe/Kyiv.");
     if (filter.course_id)
         require_can_view(call.staff.rights, *filter.course_id);
     filter.visible_courses = call.staff.rights.viewable_courses();
-    const auto hours = hours_of_today(base::now(), seen_by);
+    const auto hours = hours_of_today(base::now(), page_reader);
     const auto found =
         co_await app.db.transact([&](db::transaction& tx) { return load_unlock_latency(tx, filter, hours); });
     const auto shape = [](const latency_percentiles& t) -> nlohmann::json {

@@ -25,9 +25,9 @@ async::task<http::response> invite_to_bot_form(gateway& app, http::request& requ
     const auto id = path_uuid(request, "id");
     if (!has_bot(app))
         co_return app.pages.error_page(404, reader_of(viewer));
-    auto f = submitted_form(request);
-    const auto sent = form_idempotency_key(viewer, request, f);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto idempotency = form_idempotency_key(viewer, request, submitted);
+    submitted.reject_unread_fields();
     const auto token = generate_bot_link_token();
     const auto by = viewer.as_actor(request);
     telegram_invitation link;
@@ -38,7 +38,7 @@ async::task<http::response> invite_to_bot_form(gateway& app, http::request& requ
     link.first_sign_in_only = !rights_of(viewer).changes_all;
     const auto response = co_await app.db.transact([&](db::transaction& tx) {
         authorize_sign_in_change(tx, staff_member_of(viewer), id);
-        return run_idempotent(tx, app.keys, sent, [&] {
+        return run_idempotent(tx, app.keys, idempotency, [&] {
             invite_to_telegram(tx, by, link);
             return json_response(201, {{"link", bot_deep_link(app, token)}});
         });

@@ -19,13 +19,13 @@ std::string contact_list_path(const contact_filter& filter)
 }
 
 nlohmann::json usual_filter_chips(
-    const texts::localizer& tr, const contact_filter& now, const segment_counts& counts)
+    const texts::localizer& tr, const contact_filter& current, const segment_counts& counts)
 {
     auto out = nlohmann::json::array();
     const auto add = [&](std::string_view title, const contact_filter& chip_filter,
                          std::optional<int> count) {
-        const bool is_chosen = chip_filter.audience.terms == now.audience.terms &&
-                               chip_filter.is_without_account == now.is_without_account;
+        const bool is_chosen = chip_filter.audience.terms == current.audience.terms &&
+                               chip_filter.is_without_account == current.is_without_account;
         if (count == 0 && !is_chosen)
             return;
         const auto shown = count.value_or(0) == 0        ? std::string()
@@ -43,7 +43,7 @@ nlohmann::json usual_filter_chips(
     add(msg("Students"), of_kind("students"), {});
     add(msg("Stuck"), of_kind("stuck"), counts.stuck);
     add(msg("Inactive"), of_kind("away"), counts.away);
-    add(msg("No account"), {{}, {}, true}, counts.without_account);
+    add(msg("No account"), {.is_without_account = true}, counts.without_account);
     return out;
 }
 
@@ -118,12 +118,12 @@ nlohmann::json contact_filters_json(const texts::localizer& tr, const contact_fi
         auto without = filter;
         if (std::erase(without.audience.terms, part.term) > 0)
             out["applied"]["terms"].push_back(
-                {{"words", site::describe_audience(tr, {{part}, false, {}, {}})},
+                {{"description", site::describe_audience(tr, {{part}, false, {}, {}})},
                     {"path", contact_list_path(without)}});
     }
     if (!filter.search.empty())
         out["applied"]["terms"].push_back(
-            {{"words", "“" + filter.search + "”"}, {"path", contact_list_path({filter.audience})}});
+            {{"description", "“" + filter.search + "”"}, {"path", contact_list_path({filter.audience})}});
     if (terms.size() < site::max_audience_terms)
         out["adding"] = {{"audience", site::to_string(terms)},
             {"course", filter.audience.course_id ? std::to_string(*filter.audience.course_id) : ""},

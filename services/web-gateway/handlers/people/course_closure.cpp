@@ -41,7 +41,7 @@ struct closure_input
     std::string message_to_student{};
 };
 
-void add_blocked_orders(
+void add_paid_orders(
     nlohmann::json& data, const site::page_translator& tr, const closure_page_data& page_data)
 {
     auto orders = nlohmann::json::array();
@@ -50,9 +50,9 @@ void add_blocked_orders(
             const auto id = row.path.substr(row.path.rfind('/') + 1);
             if (!row.paid || std::ranges::count(page_data.paid_orders, id) == 0)
                 continue;
-            const base::money left{*row.paid, base::parse_currency(row.currency.value()).value()};
+            const base::money refundable{*row.paid, base::parse_currency(row.currency.value()).value()};
             orders.push_back({{"order_path", row.path}, {"number", row.number.value_or(0)},
-                {"order_title", row.title}, {"sum", base::format_money(left, tr.language())}});
+                {"order_title", row.title}, {"sum", base::format_money(refundable, tr.language())}});
         }
     const auto hidden = static_cast<int>(page_data.paid_orders.size()) - static_cast<int>(orders.size());
     if (hidden > 0)
@@ -106,7 +106,7 @@ async::task<http::response> render_closure_page(
     data["error"] = refused.error;
     data["reason"] = refused.reason;
     data["message_to_student"] = refused.message_to_student;
-    add_blocked_orders(data, tr, page_data);
+    add_paid_orders(data, tr, page_data);
     co_return render_admin_page(
         app, viewer, students_path, "course_closure", std::move(data), refused.error.empty() ? 200 : 422);
 }

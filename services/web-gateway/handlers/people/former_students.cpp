@@ -71,35 +71,36 @@ async::task<http::response> former_students_page(gateway& app, http::request& re
         people += (people.empty() ? "" : ",") + base::to_string(student.user_id);
         data["rows"].push_back({{"path", student_page_path(student.user_id)},
             {"student", name_or_email(student.name, student.email)}, {"email", display_email(student.email)},
-            {"left", tr.format_time(student.left_at)},
-            {"videos", tr.plural(msg("{n} lesson"), msg("{n} lessons"),
-                           static_cast<std::int64_t>(student.lessons.size()))}});
+            {"left_at", tr.format_time(student.left_at)},
+            {"lesson_count", tr.plural(msg("{n} lesson"), msg("{n} lessons"),
+                                 static_cast<std::int64_t>(student.lessons.size()))}});
     }
     data["people"] = people;
-    data["more"] = all.size() == static_cast<std::size_t>(max_former_students);
+    data["is_truncated"] = all.size() == static_cast<std::size_t>(max_former_students);
     if (!all.empty()) {
         data["sentence"] = unenrolled_summary(tr, static_cast<int>(all.size()));
-        data["close"] = tr.plural(msg("Lock {n} lesson"), msg("Lock {n} lessons"),
+        data["lock_button_label"] = tr.plural(msg("Lock {n} lesson"), msg("Lock {n} lessons"),
             static_cast<std::int64_t>(unlocked_lessons_of(all).size()));
     }
     data["once"] = base::to_string(base::new_uuid());
     co_return render_admin_page(app, viewer, "/admin/courses", "unenrolled_students", std::move(data));
 }
 
-// It resets the lessons, so a student who enrols again gets them back. All requests are one transaction: a crash before COMMIT locks nothing. The form's idempotency key makes a repeat
-// harmless.
+// Resets the lessons to the course's rules instead of locking them manually, so a student who enrols again gets them
+// back. All requests are one transaction: a crash before COMMIT locks nothing. The form's idempotency key makes a
+// repeat harmless.
 async::task<http::response> revoke_former_students_form(
     gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(viewer, id);
     auto submitted = submitted_form(request, form::signed_in_limits);
-    const auto call = form_idempotency_key(viewer, request, submitted);
+    const auto idempotency = form_idempotency_key(viewer, request, submitted);
     const auto people = parse_user_ids(submitted.text("people"));
     const auto by = actor_with_reason(viewer, request, submitted);
     submitted.reject_unread_fields();
     co_await app.db.transact([&](db::transaction& tx) {
-        return run_idempotent(tx, app.keys, call, [&] {
+        return run_idempotent(tx, app.keys, idempotency, [&] {
             if (const auto lessons = unlocked_lessons_of(list_former_students(tx, id), people);
                 !lessons.empty())
                 reset_to_rules(tx, by, id, lessons);

@@ -50,22 +50,22 @@ std::string import_formatter::format_row_error(const row_error& error) const
 
 std::string import_formatter::format_row_note(const import_row& row) const
 {
-    auto first = *row.error;
+    auto problem = *row.error;
     if (row.outcome == import_outcome::refused)
-        return format_row_error(first);
-    if (first.column == "line")
-        return format_row_error(first) + " " + text(msg("Only the email address is imported."));
-    std::istringstream fields(first.column);
+        return format_row_error(problem);
+    if (problem.column == "line")
+        return format_row_error(problem) + " " + text(msg("Only the email address is imported."));
+    std::istringstream fields(problem.column);
     std::string labels;
     for (std::string field; std::getline(fields, field, ',');)
         labels += (labels.empty() ? "" : ", ") + field_label(pages_, language(), field);
-    const auto comma = first.column.find(',');
-    first.column = first.column.substr(0, comma);
-    // The detail is about the first.
-    const bool names_field = comma != std::string::npos && !first.detail.empty();
+    const auto comma = problem.column.find(',');
+    problem.column = problem.column.substr(0, comma);
+    // The detail explains only the first of the fields.
+    const bool names_field = comma != std::string::npos && !problem.detail.empty();
     return text(msg("Left out: {fields}."), {{"fields", labels}}) + " " +
-           (names_field ? field_label(pages_, language(), first.column) + ": " : "") +
-           format_row_error(first);
+           (names_field ? field_label(pages_, language(), problem.column) + ": " : "") +
+           format_row_error(problem);
 }
 
 std::string import_formatter::format_outcome(const import_row& row) const

@@ -73,7 +73,7 @@ async::task<http::response> confirm_lesson_access_page(gateway& app, const visit
     data["path"] = student_page_path(id);
     data["student"] = student;
     data["course"] = params.course_id;
-    data["opens"] = params.unlocks;
+    data["unlocks"] = params.unlocks;
     const auto all = static_cast<int>(selected_lessons.size());
     data["heading"] = params.unlocks
                           ? tr.plural(msg("Unlock {n} lesson for {student}?"),
@@ -81,19 +81,21 @@ async::task<http::response> confirm_lesson_access_page(gateway& app, const visit
                           : tr.plural(msg("Lock {n} lesson for {student}?"),
                                 msg("Lock {n} lessons for {student}?"), all, {{"student", student}});
     if (params.unlocks) {
-        data["first"] =
+        data["changed_lessons_text"] =
             locked > 0 ? tr.plural(msg("{n} lesson will be unlocked now, overriding the access rules."),
                              msg("{n} lessons will be unlocked now, overriding the access rules."), locked)
                        : std::string();
-        data["second"] = open > 0 ? tr.plural(msg("{n} lesson is already unlocked and will stay unlocked."),
-                                        msg("{n} lessons are already unlocked and will stay unlocked."), open)
-                                  : std::string();
+        data["unchanged_lessons_text"] =
+            open > 0 ? tr.plural(msg("{n} lesson is already unlocked and will stay unlocked."),
+                           msg("{n} lessons are already unlocked and will stay unlocked."), open)
+                     : std::string();
     }
     else {
-        data["first"] = open > 0 ? tr.plural(msg("{n} unlocked lesson will be locked immediately."),
-                                       msg("{n} unlocked lessons will be locked immediately."), open)
-                                 : std::string();
-        data["second"] =
+        data["changed_lessons_text"] =
+            open > 0 ? tr.plural(msg("{n} unlocked lesson will be locked immediately."),
+                           msg("{n} unlocked lessons will be locked immediately."), open)
+                     : std::string();
+        data["unchanged_lessons_text"] =
             locked > 0 ? tr.plural(msg("{n} locked lesson will stay locked even after it is passed."),
                              msg("{n} locked lessons will stay locked even after they are passed."), locked)
                        : std::string();

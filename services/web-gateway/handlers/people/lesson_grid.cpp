@@ -41,7 +41,7 @@ constexpr std::array cell_styles{watched_cell, unlocked_cell, unlocking_cell, st
 const cell_style& cell_style_of(const visible_lesson& lesson)
 {
     if (lesson.state == display_state::open)
-        return make_video_view(lesson.trail, true).is_watched ? watched_cell : unlocked_cell;
+        return make_video_view(lesson.trail, /*is_open=*/true).is_watched ? watched_cell : unlocked_cell;
     if (lesson.state == display_state::unlocking)
         return unlocking_cell;
     if (lesson.stage == stage::revoked)
@@ -69,7 +69,7 @@ public:
         const auto seconds = std::accumulate(trail.media.begin(), trail.media.end(), 0,
             [](int sum, const media_part& video) { return sum + video.seconds.value_or(0); });
         if (!trail.watching.empty()) {
-            const auto video = make_video_view(trail, true);
+            const auto video = make_video_view(trail, /*is_open=*/true);
             add_line(msg("Time watched"),
                 video.is_watched ? tr_.text(msg("in full"))
                 : seconds > 0    ? format_video_time(video.position) + " / " + format_video_time(seconds)
@@ -82,8 +82,8 @@ private:
     void add_line(std::string_view label, std::string value)
     {
         nlohmann::json line;
-        line["what"] = tr_.text(label);
-        line["is"] = std::move(value);
+        line["detail_label"] = tr_.text(label);
+        line["detail_value"] = std::move(value);
         out_.push_back(std::move(line));
     }
 
@@ -122,7 +122,7 @@ nlohmann::json unsolved_steps_json(std::int64_t lesson_id, const std::optional<t
         for (const auto& step : progress->missing)
             if (step.position)
                 out.push_back({{"position", *step.position},
-                    {"on_stepik", courses::stepik_step_url(lesson_id, step.position)}});
+                    {"step_url", courses::stepik_step_url(lesson_id, step.position)}});
     return out;
 }
 
@@ -179,7 +179,7 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
         const auto& kind = cell_style_of(lesson);
         for (std::size_t i = 0; i < cell_styles.size(); ++i)
             is_style_used[i] = is_style_used[i] || cell_styles[i].name == kind.name;
-        const auto word = tr.text(kind.label);
+        const auto kind_label = tr.text(kind.label);
         const bool is_explained = explained && explained->course_id == enrolled_course.course.id &&
                                   explained->lesson_id == details.id;
         auto& module_data = out["modules"].back();
@@ -187,7 +187,7 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
         square["lesson_id"] = details.id;
         square["lesson"] = details.name();
         square["kind"] = kind.name;
-        square["kind_word"] = word;
+        square["kind_label"] = kind_label;
         square["chosen"] = is_explained;
         out["lessons"].push_back(square);
         module_data["squares"].push_back(std::move(square));
@@ -197,9 +197,9 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
         panel["lesson_id"] = details.id;
         panel["lesson"] = details.name();
         panel["kind"] = kind.name;
-        panel["kind_word"] = word;
+        panel["kind_label"] = kind_label;
         panel["sentence"] = explain_access_to_staff(tr, lesson.trail, lesson.stage);
-        panel["by_hand"] = manual_decision_reason(tr, decisions, lesson.trail);
+        panel["manual_decision"] = manual_decision_reason(tr, decisions, lesson.trail);
         panel["facts"] = lesson_details_builder(tr).build(lesson.trail, explained->progress);
         panel["missing"] = unsolved_steps_json(details.id, explained->progress);
         panel["any_missing"] = !panel["missing"].empty();
@@ -217,7 +217,7 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
     for (std::size_t i = 0; i < cell_styles.size(); ++i)
         if (is_style_used[i])
             out["legend"].push_back(
-                {{"kind", cell_styles[i].name}, {"kind_word", tr.text(cell_styles[i].label)}});
+                {{"kind", cell_styles[i].name}, {"kind_label", tr.text(cell_styles[i].label)}});
     return out;
 }
 

@@ -110,9 +110,9 @@ nlohmann::json merge_preview(const page_translator& tr, const merge_plan& plan)
     data["leaves"] = full_name(plan.source);
     data["leaves_email"] = display_email(plan.source.email);
     data["merged_fields"] = format_field_list(tr, plan.merged_fields);
-    data["ends"] = format_field_list(tr, plan.dropped_fields);
-    data["opens"] = format_nonzero_count(plan.lessons_unlocked);
-    data["closes"] = format_nonzero_count(plan.lessons_locked);
+    data["dropped_fields"] = format_field_list(tr, plan.dropped_fields);
+    data["lessons_unlocked"] = format_nonzero_count(plan.lessons_unlocked);
+    data["lessons_locked"] = format_nonzero_count(plan.lessons_locked);
     data["sessions"] = format_nonzero_count(static_cast<std::size_t>(plan.sessions));
     return data;
 }
@@ -137,15 +137,15 @@ async::task<http::response> merge_page(gateway& app, http::request& request, con
             throw;
         data["error"] = merge_error_message(app, viewer, error);
     }
-    const bool is_wrong = data.contains("error");
-    if (!is_wrong) {
+    const bool has_error = data.contains("error");
+    if (!has_error) {
         const page_translator tr(app.pages, viewer);
         data["id"] = base::to_string(id);
         data.update(merge_preview(tr, plan));
         data["once"] = base::to_string(base::new_uuid());
     }
     co_return render_admin_page(
-        app, viewer, "/admin/students", "merge", std::move(data), is_wrong ? 422 : 200);
+        app, viewer, "/admin/students", "merge", std::move(data), has_error ? 422 : 200);
 }
 
 // One transaction, including the requests to other daemons. If a crash follows COMMIT, sending the form again
@@ -154,12 +154,12 @@ async::task<http::response> merge_form(gateway& app, http::request& request, con
 {
     const auto id = path_uuid(request, "id");
     auto submitted = submitted_form(request);
-    const auto sent = form_idempotency_key(viewer, request, submitted);
+    const auto idempotency = form_idempotency_key(viewer, request, submitted);
     const auto from = submitted.text("from");
     const auto by = actor_with_reason(viewer, request, submitted);
     submitted.reject_unread_fields();
     co_await app.db.transact([&](db::transaction& tx) {
-        return run_idempotent(tx, app.keys, sent, [&] {
+        return run_idempotent(tx, app.keys, idempotency, [&] {
             const auto source = authorize_merge(tx, staff_member_of(viewer), id, from);
             merge_accounts(tx, by, id, source, authority_of(staff_member_of(viewer).rights));
             return stored_response{200, "{}"};
@@ -173,18 +173,18 @@ async::task<http::response> merge_route(gateway& app, api_call& call)
     const auto id = path_uuid(call.request, "id");
     body_reader body(call.request);
     const auto from = body.text("from");
-    const bool is_dry = body.flag("dry_run");
+    const bool is_dry_run = body.flag("dry_run");
     call.by.reason = body.reason();
     body.reject_unread_fields();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         const auto source = authorize_merge(tx, call.staff, id, from);
         const auto authority = authority_of(call.staff.rights);
-        const auto plan = is_dry ? plan_merge(tx, id, source, authority)
-                                 : merge_accounts(tx, call.by, id, source, authority);
+        const auto plan = is_dry_run ? plan_merge(tx, id, source, authority)
+                                     : merge_accounts(tx, call.by, id, source, authority);
         nlohmann::json out;
         out["user_id"] = base::to_string(id);
         out["from"] = base::to_string(source);
-        out["dry_run"] = is_dry;
+        out["dry_run"] = is_dry_run;
         out["merged_fields"] = site::json_of(plan.merged_fields);
         out["dropped_fields"] = site::json_of(plan.dropped_fields);
         out["lessons_unlocked"] = plan.lessons_unlocked;

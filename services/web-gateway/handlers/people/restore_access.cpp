@@ -19,15 +19,15 @@ namespace coursegate::web_gateway {
 async::task<http::response> restore_access_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
-    auto f = submitted_form(request);
-    const auto sent = form_idempotency_key(viewer, request, f);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto idempotency = form_idempotency_key(viewer, request, submitted);
+    submitted.reject_unread_fields();
     const auto token = generate_token();
     const auto by = viewer.as_actor(request);
     const auto issued = nlohmann::json::parse((co_await app.db.transact([&](db::transaction& tx) {
         authorize_restore_access(tx, staff_member_of(viewer), id);
         return run_idempotent(
-            tx, app.keys, sent, [&] { return issue_recovery_link(tx, app, by, id, token); });
+            tx, app.keys, idempotency, [&] { return issue_recovery_link(tx, app, by, id, token); });
     })).body);
     nlohmann::json data;
     data["link"] = issued.at(issued.at("url").is_null() ? "path" : "url");
@@ -41,9 +41,9 @@ async::task<http::response> sign_out_user_form(gateway& app, http::request& requ
     if (!rights_of(viewer).changes_all)
         co_return app.pages.error_page(403, reader_of(viewer));
     const auto id = path_uuid(request, "id");
-    auto f = submitted_form(request);
-    const auto by = actor_with_reason(viewer, request, f);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto by = actor_with_reason(viewer, request, submitted);
+    submitted.reject_unread_fields();
     co_await app.db.transact([&](db::transaction& tx) {
         require_student(tx, scope_of(staff_member_of(viewer)), id);
         return end_all_sessions(tx, by, id);

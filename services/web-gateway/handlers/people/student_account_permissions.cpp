@@ -15,13 +15,14 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// A manual grant outweighs neither a closure nor the end of access, so it would report an effect that it cannot have.
+// A manual grant outweighs neither a closure nor the end of access, so it is refused in both cases instead of being
+// reported as done.
 void require_access(db::transaction& tx, const base::uuid& user_id, const course& course,
     const std::vector<user_lesson>& lessons)
 {
     courses::student_course student;
     student.course = course;
-    auto facts = courses::load_student_facts(tx, user_id, false);
+    auto facts = courses::load_student_facts(tx, user_id, /*without_snapshot=*/false);
     if (const auto found =
             std::ranges::find(facts->courses, course.id, [](const auto& entry) { return entry.course.id; });
         found != facts->courses.end())

@@ -32,8 +32,8 @@ struct entitlement_group
     }
 };
 
-// The entitlements that the student's own end does not cut short, or all without such an end; with the number of
-// lessons of each.
+// The entitlements that outlast the student's own expiry date, each with its number of lessons. All of them if the
+// student has no such date.
 std::map<entitlement_group, int> entitlements_past_expiry(const courses::student_course& enrolled_course)
 {
     std::map<entitlement_group, int> out;
@@ -55,7 +55,7 @@ std::string describe_entitlement(const site::page_translator& tr, const entitlem
                : tr.text(msg("{what}: remains available, regardless of this setting."), {{"what", subject}});
 }
 
-// Purchases and gifts keep their own dates.
+// The unlocked lessons that the student's expiry date applies to. Purchases and gifts keep their own dates.
 std::int64_t count_expiring_lessons(const courses::student_course& enrolled_course)
 {
     return std::ranges::count_if(enrolled_course.lessons, [](const auto& lesson) {
@@ -92,7 +92,7 @@ nlohmann::json student_expiry_json(const site::page_translator& tr,
     const bool is_refused = refused.course_id == enrolled_course.course.id;
     nlohmann::json out;
     out["is_refused"] = is_refused;
-    out["last_day"] = is_refused ? refused.last_day : format_expiry_date(enrolled_course, tr.seen_by);
+    out["last_day"] = is_refused ? refused.last_day : format_expiry_date(enrolled_course, tr.page_reader);
     out["end_reason"] = is_refused ? refused.reason : std::string();
     out["own_end"] = enrolled_course.own_end ? tr.format_last_day(*enrolled_course.own_end) : std::string();
     out["course_end"] = enrolled_course.course.access_until

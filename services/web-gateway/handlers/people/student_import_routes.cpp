@@ -56,7 +56,7 @@ async::task<http::response> render_upload_page(gateway& app, const visitor& view
     data["imports"] = nlohmann::json::array();
     for (const auto& i : imports)
         data["imports"].push_back(formatter.summary_json(i));
-    data["any"] = !imports.empty();
+    data["has_imports"] = !imports.empty();
     co_return render_admin_page(
         app, viewer, students_path, "import", std::move(data), error.empty() ? 200 : 422);
 }
@@ -121,7 +121,7 @@ std::string invitation_text(
 nlohmann::json invitation_status_json(const import_formatter& formatter, const invitation_counts& counts)
 {
     nlohmann::json out;
-    out["may_ask"] = counts.sent + counts.waiting == 0;
+    out["may_send"] = counts.sent + counts.waiting == 0;
     out["counts"] = formatter.text(msg("Invitations sent: {sent}. Queued: {waiting}."),
         {{"sent", std::to_string(counts.sent)}, {"waiting", std::to_string(counts.waiting)}});
     out["a_day"] = max_invitation_emails_per_day;
@@ -148,7 +148,7 @@ void add_import_columns(
                                std::ranges::any_of(upload.unused_columns, is_vague_identity_heading);
 }
 
-// ---- The same for the API ----
+// ---- Helpers of the API routes ----
 
 // The person that the import belongs to.
 base::uuid import_owner_id(const api_call& call)
@@ -195,7 +195,7 @@ legacy_row read_legacy_row(body_reader& row, const reader& owner)
         out.access_until = texts::within_last_day(day->to);
     }
     if (row.optional_flag("has_ended").value_or(false)) {
-        // Also by the clocks of other daemons.
+        // A minute ago, so that the expiry has also passed for a daemon whose clock is behind.
         const base::time_point past = base::now() - std::chrono::minutes(1);
         out.access_until = std::min(out.access_until.value_or(past), past);
     }
@@ -249,17 +249,17 @@ async::task<http::response> upload_import_form(gateway& app, http::request& requ
     const import_formatter formatter(app.pages, reader_of(viewer));
     new_import params;
     std::string error;
-    upload session;
+    upload uploaded;
     auto read = [&] { return read_upload(request, viewer); };
     try {
-        session = co_await app.user_limits.parse_body(request, read);
+        uploaded = co_await app.user_limits.parse_body(request, read);
         params.import_id = base::new_uuid();
         params.user_id = viewer.user_id;
-        params.file_name = std::move(session.file_name);
-        params.table = std::move(session.table);
+        params.file_name = std::move(uploaded.file_name);
+        params.table = std::move(uploaded.table);
     }
-    catch (const input::table_error& f) {
-        error = formatter.format_table_error(f);
+    catch (const input::table_error& table_error) {
+        error = formatter.format_table_error(table_error);
     }
     catch (const request_error& rejection) {
         if (rejection.field().empty())
@@ -269,7 +269,7 @@ async::task<http::response> upload_import_form(gateway& app, http::request& requ
     if (!error.empty())
         co_return co_await render_upload_page(app, viewer, error);
     const auto by = viewer.as_actor(request);
-    const auto alone = co_await app.user_limits.acquire_heavy_slot(base::to_string(viewer.user_id));
+    const auto heavy_slot = co_await app.user_limits.acquire_heavy_slot(base::to_string(viewer.user_id));
     error = co_await site::catch_form_error_text(app.pages, viewer,
         app.db.transact([&](db::transaction& tx) { save_import_preview(tx, app.keys, by, params); }));
     if (!error.empty())
@@ -303,7 +303,7 @@ async::task<http::response> import_details_page(gateway& app, http::request& req
     auto data = formatter.summary_json(upload);
     data["previewed"] = upload.state == import_state::previewed;
     data["running"] = upload.state == import_state::running;
-    data["over"] = upload.state == import_state::done;
+    data["is_done"] = upload.state == import_state::done;
     const int done = upload.total - upload.waiting - upload.fills;
     data["done_rows"] = done;
     data["total"] = upload.total;
@@ -319,20 +319,22 @@ async::task<http::response> import_details_page(gateway& app, http::request& req
     const auto creates =
         formatter.plural(msg("Create {n} student"), msg("Create {n} students"), upload.waiting);
     const auto fills = formatter.plural(msg("Update {n} account"), msg("Update {n} accounts"), upload.fills);
-    data["start"] = upload.fills == 0 ? creates : upload.waiting == 0 ? fills : creates + " · " + fills;
+    data["start_button_label"] = upload.fills == 0     ? creates
+                                 : upload.waiting == 0 ? fills
+                                                       : creates + " · " + fills;
     if (upload.state == import_state::done && upload.created + upload.filled + upload.known > 0) {
         data["invitation"] = invitation_text(app, request, formatter);
         data["copies"] = true;
-        data["letters"] = app.passwords.can_send_email() && upload.people > 0
-                              ? invitation_status_json(formatter, counts)
-                              : nlohmann::json();
+        data["invitation_emails"] = app.passwords.can_send_email() && upload.people > 0
+                                        ? invitation_status_json(formatter, counts)
+                                        : nlohmann::json();
     }
     data["any_people"] = upload.people > 0 && upload.state == import_state::done;
     data["linked"] = formatter.text(msg("Linked: {linked} of {people}."),
         {{"linked", formatter.number(upload.linked)}, {"people", formatter.number(upload.people)}});
     data["any_linked"] = upload.linked > 0;
     add_import_columns(data, app, viewer, upload);
-    data["read_as"] = formatter.text(msg("Encoding: {encoding}. Delimiter: {separator}."),
+    data["format_note"] = formatter.text(msg("Encoding: {encoding}. Delimiter: {separator}."),
         {{"encoding", upload.encoding}, {"separator", formatter.delimiter_name(upload.separator)}});
     const auto group = [&](const char* name, const std::vector<import_row>& rows) {
         data[name]["heading"] = name; // its ID on the page
@@ -344,11 +346,12 @@ async::task<http::response> import_details_page(gateway& app, http::request& req
     group("filling", filling_rows);
     group("fresh", new_rows);
     group("unlinked", unlinked_rows);
-    data["shown"] =
+    data["truncation_note"] =
         formatter.text(msg("Showing the first {n} rows of each group. The file contains all rows."),
             {{"n", std::to_string(rows_shown)}});
-    data["cut"] = std::max({refused_rows.size(), known_rows.size(), filling_rows.size(), new_rows.size(),
-                      unlinked_rows.size()}) == static_cast<std::size_t>(rows_shown);
+    data["is_truncated"] =
+        std::max({refused_rows.size(), known_rows.size(), filling_rows.size(), new_rows.size(),
+            unlinked_rows.size()}) == static_cast<std::size_t>(rows_shown);
     auto out = render_admin_page(app, viewer, students_path, "import_details", std::move(data));
     if (upload.state == import_state::running)
         out.headers.set("Refresh", "1"); // shows the progress without a script
@@ -361,8 +364,8 @@ async::task<http::response> start_import_form(gateway& app, http::request& reque
 {
     require_import_permission(staff_member_of(viewer));
     const auto id = path_uuid(request, "id");
-    auto f = submitted_form(request);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    submitted.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
         require_own_import(tx, viewer.user_id, id);
@@ -381,7 +384,7 @@ async::task<http::response> send_import_invitations_form(
         co_return app.pages.error_page(404, reader_of(viewer));
     submitted_form(request).reject_unread_fields();
     const auto by = viewer.as_actor(request);
-    const auto alone = co_await app.user_limits.acquire_heavy_slot(base::to_string(viewer.user_id));
+    const auto heavy_slot = co_await app.user_limits.acquire_heavy_slot(base::to_string(viewer.user_id));
     co_await app.db.transact([&](db::transaction& tx) {
         require_own_import(tx, viewer.user_id, id);
         std::vector<base::uuid> accounts;
@@ -407,7 +410,7 @@ async::task<http::response> download_import_results(
 
     const import_formatter formatter(app.pages, reader_of(viewer));
     const csv_writer csv(viewer.language);
-    const auto top = csv.format_row({formatter.text(msg("Row")), formatter.text(msg("Email")),
+    const auto header_row = csv.format_row({formatter.text(msg("Row")), formatter.text(msg("Email")),
         formatter.text(msg("First name")), formatter.text(msg("Last name")),
         formatter.text(msg("Import result")), formatter.text(msg("Reason")), formatter.text(msg("On Stepik")),
         formatter.text(msg("Access code (9 digits)"))});
@@ -430,7 +433,7 @@ async::task<http::response> download_import_results(
             *after = rows.back().line;
         co_return out;
     };
-    co_return csv_stream("students.csv", top, next_chunk);
+    co_return csv_stream("students.csv", header_row, next_chunk);
 }
 
 // As upload_import_form.
@@ -455,7 +458,7 @@ async::task<http::response> create_import_route(gateway& app, api_call& call)
     params.table = co_await app.user_limits.parse_body(call.request, read);
     if (legacy)
         read_legacy_details(*legacy, *importer_profile, params);
-    const auto alone = co_await app.user_limits.acquire_heavy_slot(caller_limit_key(call));
+    const auto heavy_slot = co_await app.user_limits.acquire_heavy_slot(caller_limit_key(call));
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         params.import_id = base::new_uuid();
         if (params.course_id)
@@ -473,7 +476,7 @@ async::task<http::response> list_imports_route(gateway& app, api_call& call)
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
     auto body = [&](db::transaction& tx) { return list_imports(tx, owner, before, limit + 1); };
-    const auto alone = co_await app.user_limits.acquire_heavy_slot(caller_limit_key(call));
+    const auto heavy_slot = co_await app.user_limits.acquire_heavy_slot(caller_limit_key(call));
     const auto found = co_await app.db.transact(body);
     const auto cursor = [](const import_view& upload) { return cursor_after(upload.import_id); };
     const auto shape = [](const import_view& upload) {
@@ -567,9 +570,9 @@ async::task<http::response> import_codes_route(gateway& app, api_call& call)
 async::task<void> process_imports(gateway& app)
 {
     const auto until = std::chrono::steady_clock::now() + tick_time_budget;
-    bool any = true;
-    while (any && std::chrono::steady_clock::now() < until) {
-        any = co_await app.db.transact(
+    bool has_more = true;
+    while (has_more && std::chrono::steady_clock::now() < until) {
+        has_more = co_await app.db.transact(
             [&](db::transaction& tx) { return process_import_batch(tx, app.keys, rows_per_batch); });
     }
 }

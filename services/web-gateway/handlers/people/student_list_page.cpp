@@ -133,8 +133,8 @@ nlohmann::json contact_headings_json(const page_translator& tr, const student_li
     };
     add(msg("Name"), {contact_column::name});
     add(msg("Email"), {contact_column::email});
-    add(msg("Lessons passed"), {contact_column::progress, true});
-    add(msg("Last seen on Stepik"), {contact_column::seen, true});
+    add(msg("Lessons passed"), {.column = contact_column::progress, .is_descending = true});
+    add(msg("Last seen on Stepik"), {.column = contact_column::seen, .is_descending = true});
     return out;
 }
 
@@ -155,12 +155,12 @@ struct student_list_data
     site::audience audience;
     std::vector<site::audience::part> choices;
     std::vector<student_list_item> people;
-    std::optional<int> count{}; // of the audience; nullopt: the list is none
+    std::optional<int> count{}; // of the audience; nullopt for a search, and for people without an account
     int without_account = 0;    // beside `count`
     nlohmann::json actions;
 };
 
-// Fills in the page of people and their numbers.
+// Loads one page of the audience and its size into `out`.
 void load_audience_page(db::transaction& tx, const student_scope& scope,
     const std::vector<std::int64_t>& courses, const student_list_params& params, student_list_data& out)
 {
@@ -221,7 +221,7 @@ async::task<http::response> render_student_list(
     const auto& filter = params.filter;
     auto body = [&](db::transaction& tx) { return load_student_list(tx, viewer, params); };
     const bool is_heavy = params.order || !filter.search.empty() || !filter.audience.terms.empty();
-    const auto alone =
+    const auto heavy_slot =
         co_await app.user_limits.acquire_heavy_slot(is_heavy ? base::to_string(viewer.user_id) : "");
     auto found = co_await app.db.snapshot(body);
     const page_translator tr(app.pages, viewer);
@@ -245,13 +245,13 @@ async::task<http::response> render_student_list(
         data["people"].push_back(student_row_json(tr, p, found.titles));
     data["none"] = found.people.empty();
     if (is_without_account && !found.people.empty() && rights_of(viewer, right::exports).is_staff())
-        data["strangers_query"] = contact_filter_query(filter);
-    data["left"] = nlohmann::json::array();
+        data["no_account_export_query"] = contact_filter_query(filter);
+    data["former_students"] = nlohmann::json::array();
     for (const auto& [id, people] : found.former_students)
-        data["left"].push_back({{"course_title", found.titles[id]}, {"path", unenrolled_page_path(id)},
-            {"sentence", unenrolled_summary(tr, people)}});
+        data["former_students"].push_back({{"course_title", found.titles[id]},
+            {"path", unenrolled_page_path(id)}, {"sentence", unenrolled_summary(tr, people)}});
     if (is_without_account && !found.people.empty() && app.urls.has_stepik_sign_in && !app.urls.site.empty())
-        data["invitation"]["letter"] = stepik_invitation_text(app, tr);
+        data["invitation"]["invitation_text"] = stepik_invitation_text(app, tr);
     data["may_create"] = staff_member_of(viewer).may_create_people();
     data["is_creating"] = !params.error.empty();
     data["once"] = base::to_string(base::new_uuid());
@@ -289,12 +289,12 @@ async::task<http::response> create_student_form(gateway& app, http::request& req
     stored_response response;
     auto work = [&]() -> async::task<void> {
         auto submitted = submitted_form(request);
-        const auto call = form_idempotency_key(viewer, request, submitted);
+        const auto idempotency = form_idempotency_key(viewer, request, submitted);
         const auto params = parse_new_student(submitted);
         submitted.reject_unread_fields();
         const auto by = viewer.as_actor(request);
         response = co_await app.db.transact([&](db::transaction& tx) {
-            return run_idempotent(tx, app.keys, call, [&] {
+            return run_idempotent(tx, app.keys, idempotency, [&] {
                 auto created = create_user(tx, app.keys, by, params);
                 if (params.stepik_user_id && app.urls.has_stepik_sign_in)
                     created.generated_code.reset(); // the student signs in with Stepik, and needs no code
@@ -302,11 +302,11 @@ async::task<http::response> create_student_form(gateway& app, http::request& req
             });
         });
     };
-    student_list_params after;
-    after.error = co_await catch_form_error_text(app.pages, viewer, work());
-    if (after.error.empty())
+    student_list_params list_params;
+    list_params.error = co_await catch_form_error_text(app.pages, viewer, work());
+    if (list_params.error.empty())
         co_return render_access_code_page(app, viewer, response);
-    co_return co_await render_student_list(app, viewer, after);
+    co_return co_await render_student_list(app, viewer, list_params);
 }
 
 async::task<void> refresh_student_segments(gateway& app)

@@ -9,7 +9,8 @@ namespace coursegate::web_gateway {
 async::task<http::response> students_page(gateway& app, http::request& request, const visitor& viewer);
 async::task<http::response> create_student_form(gateway& app, http::request& request, const visitor& viewer);
 
-// Runs every minute. After a crash in the middle, the earlier results stay.
+// Recomputes who is stuck, is inactive or has no account in each course. Runs every minute. After a crash in the
+// middle, the earlier results stay.
 async::task<void> refresh_student_segments(gateway& app);
 
 } // namespace coursegate::web_gateway

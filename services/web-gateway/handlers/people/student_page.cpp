@@ -121,7 +121,8 @@ struct student_page_data
     std::vector<undoable_batch> undoable;
     bool can_restore_access = false;
     bool may_merge = false;
-    std::vector<course> searched; // courses whose keys may be used to search Stepik for this student
+    std::vector<course>
+        searchable_courses; // courses whose keys may be used to search Stepik for this student
 };
 
 // A member without the permission `students` sees the contacts who are on that member's own lists, such as Orders, and
@@ -168,15 +169,15 @@ student_page_data load_student_page_data(
         out.all_courses = list_visible_courses(tx, rights_of(viewer));
     out.can_restore_access = may_restore_access_with(tx, viewer, right::sign_in_links, id);
     out.may_merge = may_restore_access_with(tx, viewer, right::owner, id);
-    out.timeline =
-        load_student_timeline(tx, scope_of(staff_member_of(viewer)), out.student, {}, timeline_length, false);
+    out.timeline = load_student_timeline(
+        tx, scope_of(staff_member_of(viewer)), out.student, {}, timeline_length, /*with_messages=*/false);
     out.decisions = load_manual_decisions(tx, id);
     out.undoable = undoable_batches_for_user(tx, id);
     std::erase_if(
         out.undoable, [&](const undoable_batch& b) { return !rights_of(viewer).can_edit(b.course_id); });
     if (!out.student.user.stepik_user_id && may_edit_sign_in_methods(viewer, out.student)) {
-        out.searched = list_courses(tx);
-        std::erase_if(out.searched, [&](const course& course) {
+        out.searchable_courses = list_courses(tx);
+        std::erase_if(out.searchable_courses, [&](const course& course) {
             return !rights_of(viewer, right::owner).can_edit(course.id) ||
                    is_placeholder_email(out.student.user.email);
         });
@@ -188,8 +189,8 @@ student_page_data load_student_page_data(
 nlohmann::json student_contact_links_json(const page_translator& tr, const student_record& student)
 {
     auto out = nlohmann::json::array();
-    const auto add = [&](std::string shown, std::string method) {
-        out.push_back({{"shown", std::move(shown)}, {"href", std::move(method)}});
+    const auto add = [&](std::string shown, std::string href) {
+        out.push_back({{"shown", std::move(shown)}, {"href", std::move(href)}});
     };
     if (const auto email = display_email(student.user.email); !email.empty()) {
         const auto at_sign = email.rfind('@');
@@ -232,7 +233,7 @@ struct student_feedback
     std::string done{};
     std::vector<stepik::user_response> found{};
     lesson_selection lesson{};
-    student_expiry_input end{};
+    student_expiry_input expiry{};
 };
 
 async::task<http::response> render_student_page(
@@ -261,7 +262,7 @@ async::task<http::response> render_student_page(
     data["last_name"] = account.last_name;
     data["stepik_user_id"] =
         account.entered_stepik_id() ? std::to_string(*account.entered_stepik_id()) : std::string();
-    data["stepik_waits"] = account.pending_stepik_user_id.has_value();
+    data["is_stepik_id_pending"] = account.pending_stepik_user_id.has_value();
     const auto telegram_id = account.telegram_id ? std::to_string(*account.telegram_id) : std::string();
     data["telegram_id"] = telegram_id;
     data["telegram"] =
@@ -282,19 +283,19 @@ async::task<http::response> render_student_page(
             {{"role", assignment.role}, {"role_course", course}, {"held_role", shown}});
     }
     data["roles"] = roles;
-    data["may_write"] = rights_of(viewer, right::students).can_edit_any();
+    data["may_send_message"] = rights_of(viewer, right::students).can_edit_any();
     data["may_give_roles"] = rights_of(viewer).changes_all;
-    data["may_let_in_again"] = page_data.can_restore_access;
+    data["may_restore_access"] = page_data.can_restore_access;
     data["may_merge"] = page_data.may_merge;
     data["removes_sign_in_methods"] =
         page_data.roles.empty() && page_data.student.created_by.starts_with("user/");
     data["may_change"] = may_change_account(viewer, page_data.student);
     data["may_change_sign_in_methods"] = may_edit_sign_in_methods(viewer, page_data.student);
-    for (const auto& course : page_data.searched) {
+    for (const auto& course : page_data.searchable_courses) {
         nlohmann::json item;
         item["course_id"] = course.id;
         item["course_title"] = course.name();
-        data["searched"]["courses"].push_back(std::move(item));
+        data["stepik_search"]["courses"].push_back(std::move(item));
     }
     for (const auto& person : feedback.found) {
         nlohmann::json item;
@@ -308,7 +309,7 @@ async::task<http::response> render_student_page(
         auto item =
             lesson_grid_json(tr, page_data.view, enrolled_course, page_data.decisions, page_data.selected);
         item["may_change"] = rights_of(viewer).can_edit(enrolled_course.course.id);
-        item["end"] = student_expiry_json(tr, enrolled_course, feedback.end);
+        item["expiry"] = student_expiry_json(tr, enrolled_course, feedback.expiry);
         data["courses"].push_back(std::move(item));
     }
     data["undoable"] = undoable_batches_json(tr, page_data.undoable);
@@ -381,9 +382,10 @@ async::task<http::response> student_page(gateway& app, http::request& request, c
 async::task<http::response> add_note_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
-    auto f = submitted_form(request, form::signed_in_limits);
-    const contact_note note{validate_uuid(f.text("once"), "once"), f.id("course"), f.text("text")};
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request, form::signed_in_limits);
+    const contact_note note{
+        validate_uuid(submitted.text("once"), "once"), submitted.id("course"), submitted.text("text")};
+    submitted.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const auto error = co_await catch_form_error_text(app.pages, viewer,
         app.db.transact(
@@ -409,11 +411,11 @@ async::task<http::response> delete_note_form(gateway& app, http::request& reques
 async::task<http::response> student_lessons_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
-    std::optional<http::response> question;
+    std::optional<http::response> confirmation_page;
     lesson_selection single_lesson; // the lesson, if there is only one
     auto work = [&]() -> async::task<void> {
         auto submitted = submitted_form(request, form::signed_in_limits);
-        const auto call = form_idempotency_key(viewer, request, submitted);
+        const auto idempotency = form_idempotency_key(viewer, request, submitted);
         lesson_access_input params;
         params.course_id = submitted.id("course");
         params.unlocks = submitted.text("what") == "open";
@@ -431,12 +433,12 @@ async::task<http::response> student_lessons_form(gateway& app, http::request& re
         if (resets ? !single_lesson.lesson_id : params.lessons.empty() && !params.all)
             throw request_error(error_kind::invalid, slug::missing_field, "Select a lesson.", "lesson");
         if (!is_confirmed && (params.all || params.lessons.size() > 1)) {
-            question = co_await confirm_lesson_access_page(app, viewer, id, params, by);
+            confirmation_page = co_await confirm_lesson_access_page(app, viewer, id, params, by);
             co_return;
         }
         co_await app.db.transact([&](db::transaction& tx) {
             require_visible_student(tx, viewer, id);
-            return run_idempotent(tx, app.keys, call, [&] {
+            return run_idempotent(tx, app.keys, idempotency, [&] {
                 if (resets)
                     reset_to_rules(tx, by, require_course(tx, params.course_id, "course").id,
                         {{id, *single_lesson.lesson_id}});
@@ -447,8 +449,8 @@ async::task<http::response> student_lessons_form(gateway& app, http::request& re
         });
     };
     const auto error = co_await catch_form_error_text(app.pages, viewer, work());
-    if (question)
-        co_return std::move(*question);
+    if (confirmation_page)
+        co_return std::move(*confirmation_page);
     if (error.empty() && single_lesson.lesson_id)
         co_return http::response::redirect(student_page_path(id) +
                                            "?done=1&course=" + std::to_string(*single_lesson.course_id) +
@@ -465,12 +467,12 @@ async::task<http::response> reset_access_code_form(
     stored_response response;
     auto work = [&]() -> async::task<void> {
         auto submitted = submitted_form(request);
-        const auto call = form_idempotency_key(viewer, request, submitted);
+        const auto idempotency = form_idempotency_key(viewer, request, submitted);
         const auto by = actor_with_reason(viewer, request, submitted);
         submitted.reject_unread_fields();
         response = co_await app.db.transact([&](db::transaction& tx) {
             authorize_code_reset(tx, staff_member_of(viewer), id);
-            return run_idempotent(tx, app.keys, call,
+            return run_idempotent(tx, app.keys, idempotency,
                 [&] { return access_code_response(rotate_access_code(tx, app.keys, by, id)); });
         });
     };
@@ -503,7 +505,7 @@ async::task<http::response> student_expiry_form(gateway& app, http::request& req
     const auto id = path_uuid(request, "id");
     student_feedback feedback;
     feedback.error = co_await catch_form_error_text(
-        app.pages, viewer, submit_student_expiry(app, request, viewer, feedback.end));
+        app.pages, viewer, submit_student_expiry(app, request, viewer, feedback.expiry));
     if (feedback.error.empty())
         co_return http::response::redirect(student_page_path(id) + "?done=1");
     co_return co_await render_student_page(app, viewer, id, feedback);
@@ -514,7 +516,7 @@ async::task<http::response> student_roles_form(gateway& app, http::request& requ
     if (!rights_of(viewer).changes_all)
         co_return app.pages.error_page(403, reader_of(viewer));
     const auto id = path_uuid(request, "id");
-    bool is_only_one = false;
+    bool removes_only_admin = false;
     auto work = [&]() -> async::task<void> {
         auto submitted = submitted_form(request);
         const bool assigns = submitted.text("what") == "give";
@@ -522,7 +524,7 @@ async::task<http::response> student_roles_form(gateway& app, http::request& requ
             submitted.text("role"), parse_optional_id(submitted.text("course_id"), "course_id"));
         const auto by = actor_with_reason(viewer, request, submitted);
         submitted.reject_unread_fields();
-        is_only_one = co_await app.db.transact([&](db::transaction& tx) {
+        removes_only_admin = co_await app.db.transact([&](db::transaction& tx) {
             require_visible_student(tx, viewer, id);
             if (!assigns && role.role == role::admin && is_only_admin(tx, id))
                 return true;
@@ -534,7 +536,7 @@ async::task<http::response> student_roles_form(gateway& app, http::request& requ
         });
     };
     auto error = co_await catch_form_error_text(app.pages, viewer, work());
-    if (is_only_one)
+    if (removes_only_admin)
         error = app.pages.text(
             viewer.language, msg("You cannot remove the only admin. Add another admin first."));
     co_return co_await respond_to_student_form(app, viewer, id, error);

@@ -28,7 +28,7 @@ struct students_download
 {
     contact_filter filter;
     staff_member staff;
-    reader seen_by;
+    reader page_reader;
     student_scope scope{};                        // whose names the list shows
     std::map<std::int64_t, std::string> titles{}; // of the courses whose progress is in the table
     std::vector<base::uuid> remaining{};          // the audience is chosen once; the newest accounts are last
@@ -52,11 +52,11 @@ std::vector<std::string> student_csv_row(
 {
     std::vector<std::string> out{student.name, display_email(student.email)};
     if (!progress.course_id || !student.is_contact) {
-        out.resize(14);
+        out.resize(14); // the columns of students_csv_header()
         return out;
     }
     const auto day = [&](const std::optional<base::time_point>& time) {
-        return time ? format_iso_date(*time, download.seen_by) : std::string();
+        return time ? format_iso_date(*time, download.page_reader) : std::string();
     };
     out.insert(
         out.end(), {progress.stepik_user_id ? std::to_string(*progress.stepik_user_id) : std::string(),
@@ -89,9 +89,9 @@ async::task<csv_chunk> next_students_chunk(gateway& app, std::shared_ptr<student
         return load_students_progress(tx, people, courses);
     };
     const auto searcher = download->filter.search.empty() ? std::string() : download->staff.name;
-    const auto alone = co_await app.user_limits.acquire_heavy_slot(searcher);
+    const auto heavy_slot = co_await app.user_limits.acquire_heavy_slot(searcher);
     const auto rows = co_await app.db.snapshot(body);
-    const csv_writer csv(download->seen_by.language);
+    const csv_writer csv(download->page_reader.language);
     csv_chunk out;
     for (const auto& row : rows)
         out.rows +=
@@ -118,13 +118,14 @@ async::task<http::response> stream_students_csv(
             download->remaining = without_test_accounts(tx, site::load_audience_ids(tx, people));
     };
     {
-        const auto alone = co_await app.user_limits.acquire_heavy_slot(download->staff.name);
+        const auto heavy_slot = co_await app.user_limits.acquire_heavy_slot(download->staff.name);
         co_await app.db.snapshot(choose);
     }
     // The audience's own permission, such as `sales`, shows the names in its courses.
-    auto may = rights_of(viewer, right::students);
-    may.own_courses.insert(people.courses().begin(), people.courses().end());
-    download->scope = {may.sees_all, {may.own_courses.begin(), may.own_courses.end()}, download->staff.name};
+    auto rights = rights_of(viewer, right::students);
+    rights.own_courses.insert(people.courses().begin(), people.courses().end());
+    download->scope = {
+        rights.sees_all, {rights.own_courses.begin(), rights.own_courses.end()}, download->staff.name};
     co_await app.db.transact([&](db::transaction& tx) {
         nlohmann::json table{{"table", "progress"}};
         if (!download->filter.audience.terms.empty())
@@ -137,8 +138,8 @@ async::task<http::response> stream_students_csv(
         if (people.courses().empty())
             audit_download(tx, by, "course.download", "students", table);
     });
-    const auto head = csv_writer(download->seen_by.language)
-                          .format_row(students_csv_header(page_translator(app.pages, download->seen_by)));
+    const auto head = csv_writer(download->page_reader.language)
+                          .format_row(students_csv_header(page_translator(app.pages, download->page_reader)));
     co_return csv_stream(
         "students.csv", head, [&app, download] { return next_students_chunk(app, download); });
 }
@@ -160,7 +161,7 @@ async::task<http::response> students_csv_route(gateway& app, api_call& call)
     query_reader query(call.request);
     const auto download = std::make_shared<students_download>(
         students_download{parse_contact_filter(query), call.staff, reader_of(call.viewer)});
-    download->seen_by.language = response_language(call.request, query.language(), "en");
+    download->page_reader.language = response_language(call.request, query.language(), "en");
     query.reject_unread_fields();
     co_return co_await stream_students_csv(app, call.viewer, call.by, download);
 }

@@ -47,7 +47,7 @@ std::set<right> parse_body_permissions(api_call& call)
 
 // Both removals are idempotent, and respond with the team as it is afterwards.
 async::task<http::response> run_team_removal(gateway& app, api_call& call,
-    bool (*take)(db::transaction&, const actor&, std::int64_t, const base::uuid&))
+    bool (*remove_from_team)(db::transaction&, const actor&, std::int64_t, const base::uuid&))
 {
     const auto course_id = path_id(call.request, "course_id");
     const auto id = path_uuid(call.request, "id");
@@ -55,7 +55,7 @@ async::task<http::response> run_team_removal(gateway& app, api_call& call,
     call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
-        take(tx, call.by, course_id, id);
+        remove_from_team(tx, call.by, course_id, id);
         return json_response(200, team_json(tx, course_id));
     });
 }

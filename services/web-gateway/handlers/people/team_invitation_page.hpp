@@ -5,7 +5,8 @@
 
 namespace coursegate::web_gateway {
 
-// It begins with /invit, so a person without an account gets one by signing in (sign_in/sign_up.hpp).
+// is_invitation_page() (sign_in/sign_up.hpp) recognizes this path, so a person without an account gets one by signing
+// in.
 std::string team_invitation_path(const std::string& token);
 
 // 404 for a link that is unknown, too old, withdrawn, or accepted by somebody else.

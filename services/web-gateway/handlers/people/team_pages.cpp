@@ -43,14 +43,14 @@ struct team_feedback
 nlohmann::json invitation_row(const page_translator& tr, const team_invitation& invitation)
 {
     nlohmann::json out{{"id", base::to_string(invitation.id)},
-        {"in_short", permissions_summary(tr, invitation.permissions)},
+        {"permissions_summary", permissions_summary(tr, invitation.permissions)},
         {"until", tr.format_time(invitation.expires_at)}};
     if (const auto& person = invitation.accepted_by) {
         out["person"] = person->name;
         out["verified_email"] = person->verified_email;
         out["telegram"] = person->telegram_username;
         out["stepik_id"] = person->stepik_user_id ? std::to_string(*person->stepik_user_id) : std::string();
-        out["is_unproved"] =
+        out["is_unverified"] =
             person->verified_email.empty() && person->telegram_username.empty() && !person->stepik_user_id;
     }
     return out;
@@ -65,22 +65,23 @@ void add_members_and_invitations(
     for (const auto& i : view.invitations)
         data[i.accepted_by ? "applicants" : "links"].push_back(invitation_row(tr, i));
     for (const auto& member : view.members) {
-        const bool is_sent = feedback.selected && feedback.member == member.user_id;
+        const bool was_submitted = feedback.selected && feedback.member == member.user_id;
         data["members"].push_back({{"id", base::to_string(member.user_id)}, {"person", member.name},
             {"initials", initials_of(member.name)},
             {"member_email", member.email == member.name ? "" : member.email},
-            {"in_short", permissions_summary(tr, member.permissions)}, {"has_joined", member.has_joined},
-            {"is_sent", is_sent},
-            {"ticks", permission_checkboxes(
-                          tr, is_sent ? *feedback.selected : member.editable_permissions, view.has_seller)}});
+            {"permissions_summary", permissions_summary(tr, member.permissions)},
+            {"has_joined", member.has_joined}, {"was_submitted", was_submitted},
+            {"checkboxes",
+                permission_checkboxes(
+                    tr, was_submitted ? *feedback.selected : member.editable_permissions, view.has_seller)}});
     }
-    const bool is_sent = feedback.selected && !feedback.member;
+    const bool was_submitted = feedback.selected && !feedback.member;
     data["has_links"] = data.contains("links");
     data["has_applicants"] = data.contains("applicants");
     data["has_members"] = !view.members.empty();
-    data["is_inviting"] = is_sent || (view.members.empty() && view.invitations.empty());
-    data["new_ticks"] = permission_checkboxes(
-        tr, is_sent ? *feedback.selected : std::set{right::students, right::homework}, view.has_seller);
+    data["is_inviting"] = was_submitted || (view.members.empty() && view.invitations.empty());
+    data["invitation_checkboxes"] = permission_checkboxes(
+        tr, was_submitted ? *feedback.selected : std::set{right::students, right::homework}, view.has_seller);
     data["once"] = base::to_string(base::new_uuid());
 }
 
@@ -96,12 +97,13 @@ async::task<http::response> render_team_page(
     const page_translator tr(app.pages, viewer);
     auto data = course_header_json(app, view.course, view.summary, "team", viewer);
     data["done"] = feedback.done;
-    data["wrong"] = feedback.error;
+    data["form_error"] = feedback.error;
     if (rights_of(viewer, right::owner).can_view(id))
         add_members_and_invitations(data, tr, view, feedback);
     for (const auto& member : view.members)
         if (member.user_id == viewer.user_id)
-            data["own_rank"] = {{"explained", permission_descriptions(tr, member.permissions)},
+            data["own_membership"] = {
+                {"permission_descriptions", permission_descriptions(tr, member.permissions)},
                 {"has_joined", member.has_joined}};
     co_return render_admin_page(
         app, viewer, "/admin/courses", "course_team", std::move(data), feedback.error.empty() ? 200 : 422);
@@ -157,7 +159,7 @@ async::task<http::response> team_invite_form(gateway& app, http::request& reques
 {
     const auto id = require_managed_course(request, viewer);
     auto submitted = submitted_form(request);
-    const auto sent = form_idempotency_key(viewer, request, submitted);
+    const auto idempotency = form_idempotency_key(viewer, request, submitted);
     const auto names = submitted.checked_boxes("right-");
     submitted.reject_unread_fields();
     const auto token = generate_token();
@@ -168,7 +170,7 @@ async::task<http::response> team_invite_form(gateway& app, http::request& reques
     auto body = [&](db::transaction& tx) {
         course = require_course(tx, id, "course");
         summary = load_course_summary(tx, id);
-        response = run_idempotent(tx, app.keys, sent, [&] {
+        response = run_idempotent(tx, app.keys, idempotency, [&] {
             invite_to_team(tx, by, viewer.user_id, id, parse_permissions(names), base::sha256(token));
             return json_response(201, {{"link", app.urls.site + team_invitation_path(token)}});
         });
@@ -187,9 +189,9 @@ async::task<http::response> team_invite_form(gateway& app, http::request& reques
             {{"course", course.name()}});
     auto data = course_header_json(app, course, summary, "team", viewer);
     data["link"] = link;
-    data["in_short"] = permissions_summary(tr, *feedback.selected);
-    data["letter"] = "mailto:?subject=" + base::percent_encode(tr.text(msg("Team invitation"))) +
-                     "&body=" + base::percent_encode(text + "\r\n" + link);
+    data["permissions_summary"] = permissions_summary(tr, *feedback.selected);
+    data["mailto_url"] = "mailto:?subject=" + base::percent_encode(tr.text(msg("Team invitation"))) +
+                         "&body=" + base::percent_encode(text + "\r\n" + link);
     data["copies"] = true;
     co_return render_admin_page(app, viewer, "/admin/courses", "team_link", std::move(data));
 }
@@ -200,9 +202,9 @@ async::task<http::response> review_team_invitation_form(
 {
     const auto id = require_managed_course(request, viewer);
     const auto invitation_id = path_uuid(request, "id");
-    auto f = submitted_form(request);
-    const auto button = f.text("what");
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto button = submitted.text("what");
+    submitted.reject_unread_fields();
     const auto action = site::validate_choice_among<team_action>(
         button, "what", {team_action::confirm, team_action::withdraw});
     if (action == team_action::confirm)
@@ -261,8 +263,8 @@ async::task<http::response> leave_team_form(gateway& app, http::request& request
     co_await app.db.transact([&](db::transaction& tx) { remove_team_member(tx, by, id, viewer.user_id); });
     const page_translator tr(app.pages, viewer);
     const auto left_page = app.pages.message_page(tr.text(msg("You have left the team")),
-        tr.text(msg("To rejoin, ask the author for a new invitation.")), "/dashboard", tr.seen_by);
-    co_return app.pages.wrap_in_layout(left_page, {}, tr.seen_by);
+        tr.text(msg("To rejoin, ask the author for a new invitation.")), "/dashboard", tr.page_reader);
+    co_return app.pages.wrap_in_layout(left_page, {}, tr.page_reader);
 }
 
 } // namespace coursegate::web_gateway

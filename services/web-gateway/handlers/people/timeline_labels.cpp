@@ -29,7 +29,7 @@ bool is_news_to_staff(const timeline_item& item)
 nlohmann::json timeline_item_json(const page_translator& tr, const timeline_item& item)
 {
     nlohmann::json out;
-    out["what"] = timeline_event_label(tr, item.action);
+    out["event_label"] = timeline_event_label(tr, item.action);
     out["when"] = tr.format_time(item.at);
     out["lesson"] = !item.lesson_title.empty() ? item.lesson_title
                     : item.lesson_id           ? std::to_string(*item.lesson_id)
@@ -37,9 +37,10 @@ nlohmann::json timeline_item_json(const page_translator& tr, const timeline_item
                                        : std::string();
     if (item.access_until)
         out["lesson"] = tr.text(msg("ends {date}"), {{"date", tr.format_last_day(*item.access_until)}});
-    out["who"] = audit_actor_label(tr, item.actor);
-    out["why"] = item.action == "grant_failed" ? translate(tr, faults::describe_boomstream_error(item.reason))
-                                               : audit_reason_text(tr, item.reason);
+    out["actor_label"] = audit_actor_label(tr, item.actor);
+    out["reason_text"] = item.action == "grant_failed"
+                             ? translate(tr, faults::describe_boomstream_error(item.reason))
+                             : audit_reason_text(tr, item.reason);
     return out;
 }
 

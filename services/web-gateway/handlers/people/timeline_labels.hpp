@@ -9,8 +9,8 @@
 
 namespace coursegate::web_gateway {
 
-// {"what", "when", "lesson", "who", "why"}, in the reader's language. An unknown event or action is shown by
-// its name.
+// {"event_label", "when", "lesson", "actor_label", "reason_text"}, in the reader's language. An unknown event or action
+// is shown by its name.
 nlohmann::json timeline_item_json(const page_translator& tr, const timeline_item& item);
 
 // False for an event that only makes a daemon act. Its cause or its result has a line of its own.

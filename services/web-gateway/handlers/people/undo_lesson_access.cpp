@@ -47,9 +47,9 @@ nlohmann::json undoable_batches_json(const page_translator& tr, const std::vecto
 async::task<http::response> undo_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
-    auto f = submitted_form(request);
-    const auto from = safe_redirect_path(f.text("from"));
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto from = safe_redirect_path(submitted.text("from"));
+    submitted.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     bool is_done = true;
     auto body = [&](db::transaction& tx) { undo_access_batch(tx, by, rights_of(viewer), id); };

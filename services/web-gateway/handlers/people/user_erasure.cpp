@@ -29,10 +29,10 @@ std::string_view describe_retention(const std::string& part)
         {"ends_of_access", "retained for a year under a hash of the identity"},
         {"closed_courses", "retained for a year under a hash of the identity, without the message"},
     };
-    static constexpr std::string_view gone =
+    static constexpr std::string_view default_label =
         "deleted; legally required records are retained anonymously, and sanctions and used quotas for a year";
     const auto found = labels.find(part);
-    return found == labels.end() ? gone : found->second;
+    return found == labels.end() ? default_label : found->second;
 }
 
 nlohmann::json stored_data_summary(const nlohmann::json& all)
@@ -53,7 +53,7 @@ async::task<http::response> erase_user_route(gateway& app, api_call& call)
 {
     const auto id = path_uuid(call.request, "id");
     body_reader body(call.request);
-    const bool is_dry = body.optional_flag("dry_run").value_or(false);
+    const bool is_dry_run = body.optional_flag("dry_run").value_or(false);
     call.by.reason = body.reason();
     body.reject_unread_fields();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
@@ -64,9 +64,9 @@ async::task<http::response> erase_user_route(gateway& app, api_call& call)
         if (contains_personal_data(tx, id, *call.by.reason))
             throw invalid("reason",
                 "The reason is retained, so it must not contain the name or email address of the user.");
-        nlohmann::json out{{"user_id", base::to_string(id)}, {"dry_run", is_dry}};
+        nlohmann::json out{{"user_id", base::to_string(id)}, {"dry_run", is_dry_run}};
         out["stored_data"] = stored_data_summary(nlohmann::json::parse(export_personal_data(tx, id)));
-        if (!is_dry) {
+        if (!is_dry_run) {
             queue_security_alert(tx, id, security_change::changed, msg("Your account was deleted"));
             delete_account(tx, call.by, id);
         }

@@ -22,7 +22,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::size_t max_lessons_per_response = 1000;
+constexpr std::size_t max_lessons_per_request = 1000;
 
 // A generated code appears only in this response.
 nlohmann::json created_user_json(const created_user& created)
@@ -132,7 +132,7 @@ async::task<http::response> list_users_route(gateway& app, api_call& call)
     filter.limit = limit + 1;
     auto body = [&](db::transaction& tx) { return search_students(tx, scope_of(call.staff), filter); };
     const auto searcher = filter.search.empty() ? std::string() : caller_limit_key(call);
-    const auto alone = co_await app.user_limits.acquire_heavy_slot(searcher);
+    const auto heavy_slot = co_await app.user_limits.acquire_heavy_slot(searcher);
     const auto found = co_await app.db.transact(body);
     const auto cursor = [](const student_record& student) { return cursor_after(student.user.id); };
     co_return http::response::json(200, list_response("users", found, limit, student_json, cursor));
@@ -153,19 +153,19 @@ async::task<http::response> user_lessons_route(gateway& app, api_call& call)
     const auto requested_language = query.language();
     query.reject_unread_fields();
     student_record student;
-    site::reader student_reads;
+    site::reader student_reader;
     const auto view = co_await app.db.snapshot([&](db::transaction& tx) {
         student = require_student(tx, scope_of(call.staff), id);
         if (const auto profile = load_profile(tx, id))
-            student_reads.time_zone = profile->time_zone;
+            student_reader.time_zone = profile->time_zone;
         return load_scoped_student_view(tx, call.staff.rights, id);
     });
     const texts::localizer tr(app.pages.translations(),
-        {response_language(call.request, requested_language, student.user.locale), student_reads.time_zone});
+        {response_language(call.request, requested_language, student.user.locale), student_reader.time_zone});
     nlohmann::json out;
     out["courses"] = nlohmann::json::array();
     for (const auto& course : view.courses)
-        out["courses"].push_back(lessons_json(view, course, tr, student_reads));
+        out["courses"].push_back(lessons_json(view, course, tr, student_reader));
     co_return http::response::json(200, out);
 }
 
@@ -177,7 +177,7 @@ async::task<http::response> request_lesson_access_route(gateway& app, api_call& 
     params.course_id = validate_id(body.integer("course"), "course");
     params.unlocks = site::validate_one_of(body.text("action"), "action", {"open", "close"}) == "open";
     params.all = body.optional_flag("all").value_or(false);
-    for (const auto lesson : body.optional_integers("lessons", max_lessons_per_response))
+    for (const auto lesson : body.optional_integers("lessons", max_lessons_per_request))
         params.lessons.insert(validate_id(lesson, "lessons"));
     call.by.reason = body.reason();
     call.by.message_to_student = body.note_for_student();

@@ -23,27 +23,28 @@ namespace coursegate::web_gateway {
 async::task<http::response> view_as_student_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
-    auto f = submitted_form(request);
-    const auto course_id = f.text_if_sent("course") ? std::optional(f.id("course")) : std::nullopt;
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto course_id =
+        submitted.text_if_sent("course") ? std::optional(submitted.id("course")) : std::nullopt;
+    submitted.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const auto found = co_await app.db.transact([&](db::transaction& tx) {
         auto out = require_student(tx, scope_of(staff_member_of(viewer)), id);
         write_audit(tx, by, "user.impersonate", audit_user_name(id), nullptr, nullptr);
         return out;
     });
-    auto seen_by = reader_of(viewer);
-    seen_by.language = found.user.locale;
-    auto course_views = co_await load_dashboard(app, id, seen_by);
+    auto page_reader = reader_of(viewer);
+    page_reader.language = found.user.locale;
+    auto course_views = co_await load_dashboard(app, id, page_reader);
     const viewed_student student{student_page_path(id), name_or_email("", found.user.email)};
-    const auto own_page = app.urls.link_stepik_url(); // would link the viewer's own account
+    const auto link_stepik_url = app.urls.link_stepik_url(); // would link the viewer's own account
     course_views.link.clear();
     std::erase_if(course_views.courses,
         [&](const course_view& course) { return !rights_of(viewer).can_view(course.course_id); });
     select_course(course_views, course_id);
     const auto show_to_staff = [&](lesson_view& lesson) {
         lesson.path = lesson_path(student, lesson.course_id, lesson.lesson_id);
-        if (lesson.link == own_page || lesson.link == courses::connect_stepik_path)
+        if (lesson.link == link_stepik_url || lesson.link == courses::connect_stepik_path)
             lesson.link.clear();
     };
     for (auto& course : course_views.courses) {
@@ -55,7 +56,7 @@ async::task<http::response> view_as_student_page(gateway& app, http::request& re
     }
     course_views.next.reset();
     course_views.in_progress = false;
-    co_return render_courses(app.pages, course_views, seen_by, &student);
+    co_return render_courses(app.pages, course_views, page_reader, &student);
 }
 
 } // namespace coursegate::web_gateway

@@ -145,10 +145,10 @@ async::task<http::response> update_my_account_route(
     const auto by = viewer.as_actor(request);
     co_return co_await write_idempotently(app, request, by, [&](db::transaction& tx) {
         lock_user_row(tx, viewer.user_id);
-        const auto now = load_profile(tx, viewer.user_id);
-        if (!now)
+        const auto stored = load_profile(tx, viewer.user_id);
+        if (!stored)
             throw account_deleted_error();
-        auto profile = *now;
+        auto profile = *stored;
         profile.first_name = changes.first_name.value_or(profile.first_name);
         profile.last_name = changes.last_name.value_or(profile.last_name);
         profile.language = changes.locale.value_or(profile.language);
@@ -163,7 +163,7 @@ async::task<http::response> update_my_account_route(
                 notifications.muted_topics.erase(topic);
             else
                 notifications.muted_topics.insert(topic);
-        save_profile(tx, by, viewer.user_id, validate_settings(std::move(profile), now->time_zone));
+        save_profile(tx, by, viewer.user_id, validate_settings(std::move(profile), stored->time_zone));
         save_notification_settings(tx, by, viewer.user_id, validate_settings(std::move(notifications)));
         return json_response(200, load_account_json(tx, viewer.user_id));
     });

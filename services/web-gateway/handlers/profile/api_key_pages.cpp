@@ -42,10 +42,10 @@ nlohmann::json api_key_row_json(const page_translator& tr, const listed_api_key&
     out["name"] = key.name;
     out["hint"] = key.hint;
     out["revoke"] = tr.text(msg("Revoke {name}"), {{"name", key.name}});
-    out["may"] = nlohmann::json::array();
+    out["scope_titles"] = nlohmann::json::array();
     for (const auto& s : all_api_scopes())
         if (key.scopes.contains(s.name))
-            out["may"].push_back({{"text", tr.text(s.title)}});
+            out["scope_titles"].push_back({{"text", tr.text(s.title)}});
     out["used"] = key.last_used_at
                       ? tr.text(msg("last used {when}"), {{"when", tr.time_ago(*key.last_used_at)}})
                       : tr.text(msg("never used"));
@@ -83,7 +83,7 @@ async::task<http::response> render_api_keys_page(
     data["once"] = base::to_string(base::new_uuid());
     data["error"] = feedback.error;
     data["done"] = feedback.done;
-    co_return app.pages.render("api_keys", data, tr.seen_by, feedback.error.empty() ? 200 : 422);
+    co_return app.pages.render("api_keys", data, tr.page_reader, feedback.error.empty() ? 200 : 422);
 }
 
 new_api_key parse_new_api_key(form& submitted, const visitor& viewer)
@@ -121,13 +121,13 @@ async::task<http::response> api_keys_page(gateway& app, http::request& request, 
 async::task<http::response> create_api_key_form(gateway& app, http::request& request, const visitor& viewer)
 {
     require_fresh_sign_in(viewer);
-    auto elsewhere = co_await redirect_if_delegated_session(app, viewer, "/profile/api-keys");
-    if (elsewhere)
-        co_return std::move(*elsewhere);
+    auto redirect = co_await redirect_if_delegated_session(app, viewer, "/profile/api-keys");
+    if (redirect)
+        co_return std::move(*redirect);
     stored_response response;
     auto work = [&]() -> async::task<void> {
         auto submitted = submitted_form(request);
-        const auto call = form_idempotency_key(viewer, request, submitted);
+        const auto idempotency = form_idempotency_key(viewer, request, submitted);
         auto params = parse_new_api_key(submitted, viewer);
         submitted.reject_unread_fields();
         const auto key = std::string(api_key_prefix) + generate_token();
@@ -135,7 +135,7 @@ async::task<http::response> create_api_key_form(gateway& app, http::request& req
         params.key_hash = base::sha256(key);
         const auto by = viewer.as_actor(request);
         response = co_await app.db.transact([&](db::transaction& tx) {
-            return run_idempotent(tx, app.keys, call, [&] {
+            return run_idempotent(tx, app.keys, idempotency, [&] {
                 create_api_key(tx, by, params);
                 return json_response(201, {{"key", key}, {"purpose", params.name}});
             });
@@ -151,9 +151,9 @@ async::task<http::response> create_api_key_form(gateway& app, http::request& req
 // A crash before COMMIT leaves the key valid; sending the form again revokes it.
 async::task<http::response> revoke_api_key_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    auto f = submitted_form(request);
-    const auto key_id = validate_uuid(f.text("key"), "key");
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto key_id = validate_uuid(submitted.text("key"), "key");
+    submitted.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) { revoke_api_key(tx, by, viewer.user_id, key_id); });
     co_return http::response::redirect(std::string(api_keys_path) + "?revoked=1");

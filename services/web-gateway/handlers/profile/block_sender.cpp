@@ -11,10 +11,10 @@ namespace coursegate::web_gateway {
 namespace {
 
 async::task<http::response> handle_block_request(
-    gateway& app, http::request& request, base::uuid token, bool refuses)
+    gateway& app, http::request& request, base::uuid token, bool blocks)
 {
     const auto sender = co_await app.db.transact([&](db::transaction& tx) {
-        if (refuses)
+        if (blocks)
             block_senders(tx, token);
         return find_sender_by_token(tx, token);
     });
@@ -25,15 +25,15 @@ async::task<http::response> handle_block_request(
     data["is_refused"] = sender->is_refused;
     data["courses"] = sender->courses;
     data["people"] = sender->people;
-    data["is_of_letter"] = sender->is_of_letter;
-    data["here"] = "/block-sender?token=" + base::to_string(token); // another language keeps the page
+    data["is_email_invitation"] = sender->is_email_invitation;
+    data["here"] = "/block-sender?token=" + base::to_string(token); // where a change of language returns to
     data["has_session"] = reader_of(request).has_session;
     auto out = app.pages.render("block_sender", data, reader_of(request));
     out.headers.set("Cache-Control", "no-store");
     co_return out;
 }
 
-// No notification has the nil ID.
+// A malformed token becomes the nil ID, which matches no notification.
 base::uuid parse_block_token(const std::string& text)
 {
     const auto token = base::parse_uuid(text);
@@ -45,7 +45,7 @@ base::uuid parse_block_token(const std::string& text)
 async::task<http::response> block_sender_page(gateway& app, http::request& request)
 {
     const auto token = parse_block_token(request.query.get("token").value_or(""));
-    co_return co_await handle_block_request(app, request, token, false);
+    co_return co_await handle_block_request(app, request, token, /*blocks=*/false);
 }
 
 // The form needs no csrf field: no cookie counts here, and another site does not know the token. A crash before COMMIT
@@ -53,10 +53,10 @@ async::task<http::response> block_sender_page(gateway& app, http::request& reque
 async::task<http::response> block_sender_form(gateway& app, http::request& request)
 {
     // An email client's one-click request (RFC 8058) has the token in the URL.
-    const auto in_address = request.query.get("token");
+    const auto token_in_url = request.query.get("token");
     const auto token = parse_block_token(
-        in_address ? *in_address : http::query::parse(request.body).get("token").value_or(""));
-    co_return co_await handle_block_request(app, request, token, true);
+        token_in_url ? *token_in_url : http::query::parse(request.body).get("token").value_or(""));
+    co_return co_await handle_block_request(app, request, token, /*blocks=*/true);
 }
 
 async::task<http::response> blocked_senders_page(gateway& app, http::request&, const visitor& viewer)
@@ -74,9 +74,9 @@ async::task<http::response> blocked_senders_page(gateway& app, http::request&, c
 // One transaction, and idempotent: after a crash, a resent form does the same.
 async::task<http::response> unblock_sender_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    auto f = submitted_form(request);
-    const auto sender = f.text("sender");
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto sender = submitted.text("sender");
+    submitted.reject_unread_fields();
     co_await app.db.transact([&](db::transaction& tx) {
         for (const auto& c : list_blocked_courses(tx, viewer.user_id))
             if (c.sender == sender)

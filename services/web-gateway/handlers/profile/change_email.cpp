@@ -53,7 +53,7 @@ http::response render_email_page(const gateway& app, const visitor& viewer, cons
     nlohmann::json data;
     data["email"] = display_email(viewer.email);
     data["is_verified"] = current.is_verified;
-    data["opens"] = current.can_sign_in;
+    data["can_sign_in"] = current.can_sign_in;
     data["error"] = feedback.error;
     data["done"] = feedback.done;
     data["typed"] = feedback.entered;
@@ -62,16 +62,16 @@ http::response render_email_page(const gateway& app, const visitor& viewer, cons
 
 // Returns how long to wait if the limit is reached. Nullopt: an email is queued.
 std::optional<std::chrono::seconds> queue_verification_email(db::transaction& tx, const gateway& app,
-    const visitor& viewer, const attempt_keys& asker, const attempt_keys& mailbox, const std::string& email,
-    const std::string& token)
+    const visitor& viewer, const attempt_keys& requester, const attempt_keys& mailbox,
+    const std::string& email, const std::string& token)
 {
-    const auto asked = load_sign_in_state(tx, asker, "");
-    if (const auto wait = lockout_remaining(asked.failures, asked.now))
+    const auto requester_state = load_sign_in_state(tx, requester, /*email=*/"");
+    if (const auto wait = lockout_remaining(requester_state.failures, requester_state.now))
         return wait;
     const auto state = load_sign_in_state(tx, mailbox, email);
     if (const auto wait = lockout_remaining(state.failures, state.now))
         return wait;
-    record_sign_in_failure(tx, asker); // each email counts, so nobody can flood other people's mailboxes
+    record_sign_in_failure(tx, requester); // each email counts, so nobody can flood other people's mailboxes
     record_sign_in_failure(tx, mailbox);
     const bool is_own = base::to_lower(email) == base::to_lower(viewer.email);
     if (!is_email_available(tx, email, viewer.user_id) && !is_own && state.user_id)
@@ -145,9 +145,9 @@ async::task<http::response> change_email_form(gateway& app, http::request& reque
     email_feedback feedback;
     std::string email;
     try {
-        auto f = submitted_form(request);
-        feedback.entered = f.text("email");
-        f.reject_unread_fields();
+        auto submitted = submitted_form(request);
+        feedback.entered = submitted.text("email");
+        submitted.reject_unread_fields();
         email = validate_email(feedback.entered, "email");
     }
     catch (const request_error& error) {
@@ -160,7 +160,7 @@ async::task<http::response> change_email_form(gateway& app, http::request& reque
         co_return render_email_page(app, viewer, current, feedback, 422);
     // The limits are the same whether or not an account has the address. These emails sign nobody in, so they must not
     // use up the quota of sign-in emails.
-    const auto asker = attempt_keys{app.keys.hmac("confirmation_email_by",
+    const auto requester = attempt_keys{app.keys.hmac("confirmation_email_by",
         current.is_verified ? input::normalize_mailbox(viewer.email) : base::to_string(viewer.user_id))};
     const auto mailbox = email_request_keys(app, request, email, attempt_purpose::confirmation_email);
     const auto token = generate_token();
@@ -168,7 +168,7 @@ async::task<http::response> change_email_form(gateway& app, http::request& reque
     auto wait = attempt.wait;
     if (!wait) {
         wait = co_await app.db.transact([&](db::transaction& tx) {
-            return queue_verification_email(tx, app, viewer, asker, mailbox, email, token);
+            return queue_verification_email(tx, app, viewer, requester, mailbox, email, token);
         });
         attempt.record_failure();
     }
@@ -208,9 +208,9 @@ async::task<http::response> confirm_email_form(gateway& app, http::request& requ
 {
     if (!app.passwords.can_send_email())
         co_return app.pages.error_page(404, reader_of(viewer));
-    auto f = submitted_form(request);
-    const auto hash = base::sha256(f.text("token"));
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto hash = base::sha256(submitted.text("token"));
+    submitted.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     auto body = [&](db::transaction& tx) { return confirm_email(tx, app, by, viewer, hash); };
     try {

@@ -35,14 +35,14 @@ async::task<http::response> render_password_settings(
         methods = list_sign_in_methods(tx, viewer.user_id);
         return password_hash_of(tx, viewer.user_id).has_value();
     });
-    // About to be replaced.
+    // The old password gets no checkbox, because the form replaces it.
     std::erase_if(methods, [](const sign_in_method& w) { return w.name == "password"; });
     nlohmann::json data;
-    data["held"] =
+    data["current_methods"] =
         sign_in_method_checkboxes(page_translator(app.pages, viewer), methods, viewer.auth.signed_in_by);
-    data["has_one"] = is_password_set;
+    data["has_password"] = is_password_set;
     data["email"] = display_email(viewer.email);
-    data["by_email_code"] = app.passwords.can_send_email_to(viewer.email);
+    data["by_emailed_link"] = app.passwords.can_send_email_to(viewer.email);
     data["error"] = std::move(error);
     data["done"] = std::move(confirmation);
     co_return app.pages.render("change_password", data, reader_of(viewer), status);
@@ -105,30 +105,31 @@ async::task<http::response> change_password_form(gateway& app, http::request& re
         co_return app.pages.error_page(403, reader_of(viewer));
     require_fresh_sign_in(viewer, change_password_path);
     const auto params = parse_password_change(request);
-    const auto complain = [&](std::string_view message) {
+    const auto render_error = [&](std::string_view message) {
         return render_password_settings(app, viewer, app.pages.text(viewer.language, message), "", 422);
     };
-    const std::vector<std::string> about{viewer.email, viewer.first_name, viewer.last_name};
-    if (const auto error = validate_new_password(params.password, params.confirmation, about); !error.empty())
-        co_return co_await complain(error);
+    const std::vector<std::string> personal_words{viewer.email, viewer.first_name, viewer.last_name};
+    if (const auto error = validate_new_password(params.password, params.confirmation, personal_words);
+        !error.empty())
+        co_return co_await render_error(error);
     const auto keys =
         attempt_keys_of(app, request, base::to_string(viewer.user_id), attempt_purpose::own_password);
-    password_state now;
+    password_state stored;
     co_await app.db.transact([&](db::transaction& tx) {
-        now.hash = password_hash_of(tx, viewer.user_id).value_or("");
-        const auto s = load_sign_in_state(tx, keys, "");
-        now.wait = lockout_remaining(s.failures, s.now);
+        stored.hash = password_hash_of(tx, viewer.user_id).value_or("");
+        const auto state = load_sign_in_state(tx, keys, /*email=*/"");
+        stored.wait = lockout_remaining(state.failures, state.now);
     });
-    if (now.wait)
+    if (stored.wait)
         co_return co_await render_password_settings(
-            app, viewer, too_many_attempts_message(app, request, *now.wait), "", 429);
-    if (!now.hash.empty()) {
-        const bool fits = co_await verify_password(
-            app.passwords, params.current, now.hash, base::to_string(viewer.user_id));
-        if (!fits) {
+            app, viewer, too_many_attempts_message(app, request, *stored.wait), "", 429);
+    if (!stored.hash.empty()) {
+        const bool is_correct = co_await verify_password(
+            app.passwords, params.current, stored.hash, base::to_string(viewer.user_id));
+        if (!is_correct) {
             co_await app.db.transact([&](db::transaction& tx) { record_sign_in_failure(tx, keys); });
             log_failed_sign_in(app, request, "password", sign_in_failure::wrong, viewer.email);
-            co_return co_await complain(msg("Your current password is incorrect."));
+            co_return co_await render_error(msg("Your current password is incorrect."));
         }
     }
     const base::secret password(params.password);
@@ -138,11 +139,11 @@ async::task<http::response> change_password_form(gateway& app, http::request& re
     session.user_id = viewer.user_id;
     session.second_factor_verified_at = viewer.auth.second_factor_verified_at;
     const auto by = viewer.as_actor(request);
-    ownership_proof alone;
-    alone.method = proof_method::password;
-    alone.session_id = viewer.session_id;
+    ownership_proof proof;
+    proof.method = proof_method::password;
+    proof.session_id = viewer.session_id;
     co_await app.db.transact([&](db::transaction& tx) {
-        apply_ownership_proof(tx, by, viewer.user_id, alone);
+        apply_ownership_proof(tx, by, viewer.user_id, proof);
         set_password(tx, by, viewer.user_id, hash);
         remove_methods_except(tx, by, viewer.user_id, params.kept_methods);
         start_session(tx, by, session);
@@ -158,17 +159,17 @@ async::task<http::response> email_password_link_form(
         co_return app.pages.error_page(404, reader_of(viewer));
     if (!app.passwords.can_send_email_to(viewer.email))
         co_return app.pages.error_page(404, reader_of(viewer));
-    auto f = submitted_form(request);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    submitted.reject_unread_fields();
     const auto keys = email_request_keys(app, request, viewer.email, attempt_purpose::password_email);
     const auto token = generate_token();
-    bool opens = false;
+    bool can_sign_in = false;
     const auto wait = co_await app.db.transact([&](db::transaction& tx) {
-        opens = find_email_recipient(tx, viewer.email, viewer.user_id).can_sign_in;
-        return opens ? request_password_reset(tx, app, keys, viewer.email, token, viewer.user_id)
-                     : std::nullopt;
+        can_sign_in = find_email_recipient(tx, viewer.email, viewer.user_id).can_sign_in;
+        return can_sign_in ? request_password_reset(tx, app, keys, viewer.email, token, viewer.user_id)
+                           : std::nullopt;
     });
-    if (!opens) // that page says that the address has to be confirmed first
+    if (!can_sign_in) // that page says that the address has to be confirmed first
         co_return http::response::redirect("/profile/email");
     if (wait) {
         auto out = app.pages.error_page(429, reader_of(viewer));
@@ -184,11 +185,12 @@ async::task<http::response> remove_password_form(gateway& app, http::request& re
     if (!is_sign_in_method_enabled(app, sign_in_option::password))
         co_return app.pages.error_page(404, reader_of(viewer));
     require_fresh_sign_in(viewer);
-    auto f = submitted_form(request);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    submitted.reject_unread_fields();
     const auto by = viewer.as_actor(request);
-    const enabled_sign_in_methods enabled{
-        enabled_providers(app), false, is_sign_in_method_enabled(app, sign_in_option::email)};
+    const enabled_sign_in_methods enabled{.providers = enabled_providers(app),
+        .password = false,
+        .email = is_sign_in_method_enabled(app, sign_in_option::email)};
     const auto done = co_await app.db.transact([&](db::transaction& tx) {
         const auto others = [&] { return has_passwordless_method(tx, viewer.user_id, enabled); };
         return remove_password(tx, by, viewer.user_id, others);

@@ -87,7 +87,7 @@ nlohmann::json profile_json(
     out["site"] = app.urls.site + "/profile";
     out["email"] = display_email(viewer.email);
     out["phone"] = details.phone ? "+" + *details.phone : std::string();
-    out["mails"] = app.passwords.can_send_email();
+    out["can_send_email"] = app.passwords.can_send_email();
     out["is_unconfirmed"] = !details.email_can_sign_in && app.passwords.can_send_email_to(viewer.email);
     out["first_name"] = viewer.first_name;
     out["last_name"] = viewer.last_name;
@@ -133,12 +133,12 @@ nlohmann::json profile_json(
 }
 
 async::task<nlohmann::json> load_profile_page_data(
-    gateway& app, const visitor& viewer, const form_feedback& last)
+    gateway& app, const visitor& viewer, const form_feedback& feedback)
 {
     const auto found = co_await app.db.transact([&](db::transaction& tx) {
         profile_details out;
         out.notifications =
-            last.notifications ? *last.notifications : load_notification_settings(tx, viewer.user_id);
+            feedback.notifications ? *feedback.notifications : load_notification_settings(tx, viewer.user_id);
         out.sellers = list_sellers_with_consent(tx, viewer.user_id);
         out.sessions = list_sessions(tx, viewer.user_id);
         if (auto account = find_user(tx, viewer.user_id)) {
@@ -154,32 +154,32 @@ async::task<nlohmann::json> load_profile_page_data(
     auto data = profile_json(app, viewer, tr, found);
     data["no_password"] = !is_sign_in_method_enabled(app, sign_in_option::password);
     data["wrong"] = data["saved"] = nlohmann::json::object();
-    if (!last.error.empty())
-        data["wrong"][last.field] = tr.text(last.error);
-    if (!last.saved.empty())
-        data["saved"][last.saved] = true;
-    if (last.entered_profile) {
-        data["first_name"] = last.entered_profile->first_name;
-        data["last_name"] = last.entered_profile->last_name;
+    if (!feedback.error.empty())
+        data["wrong"][feedback.field] = tr.text(feedback.error);
+    if (!feedback.saved.empty())
+        data["saved"][feedback.saved] = true;
+    if (feedback.entered_profile) {
+        data["first_name"] = feedback.entered_profile->first_name;
+        data["last_name"] = feedback.entered_profile->last_name;
     }
     co_return data;
 }
 
 async::task<http::response> render_profile_page(
-    gateway& app, const visitor& viewer, const form_feedback& last)
+    gateway& app, const visitor& viewer, const form_feedback& feedback)
 {
-    const auto data = co_await load_profile_page_data(app, viewer, last);
-    co_return app.pages.render("profile", data, reader_of(viewer), last.error.empty() ? 200 : 422);
+    const auto data = co_await load_profile_page_data(app, viewer, feedback);
+    co_return app.pages.render("profile", data, reader_of(viewer), feedback.error.empty() ? 200 : 422);
 }
 
 async::task<http::response> render_mini_app_profile(
-    gateway& app, const visitor& viewer, const form_feedback& last)
+    gateway& app, const visitor& viewer, const form_feedback& feedback)
 {
-    auto data = co_await load_profile_page_data(app, viewer, last);
-    const auto seen_by = reader_of(viewer);
-    data["name"] = seen_by.name.value_or("");
+    auto data = co_await load_profile_page_data(app, viewer, feedback);
+    const auto page_reader = reader_of(viewer);
+    data["name"] = page_reader.name.value_or("");
     co_return http::response::html(
-        last.error.empty() ? 200 : 422, app.pages.render_partial("app_profile", data, seen_by));
+        feedback.error.empty() ? 200 : 422, app.pages.render_partial("app_profile", data, page_reader));
 }
 
 form_feedback feedback_from_query(const http::request& request)
@@ -193,10 +193,10 @@ form_feedback feedback_from_query(const http::request& request)
 async::task<http::response> render_deletion_error(
     gateway& app, const visitor& viewer, std::string_view message)
 {
-    form_feedback last;
-    last.field = "delete";
-    last.error = message;
-    co_return co_await render_profile_page(app, viewer, last);
+    form_feedback feedback;
+    feedback.field = "delete";
+    feedback.error = message;
+    co_return co_await render_profile_page(app, viewer, feedback);
 }
 
 bool is_time_of_day(std::string_view text)
@@ -274,12 +274,12 @@ bool confirmation_email_matches(const std::string& entered, const std::string& a
 
 } // namespace
 
-user_profile validate_settings(user_profile params, const std::string& time_zone_now)
+user_profile validate_settings(user_profile params, const std::string& current_time_zone)
 {
     params.first_name = validate_line(params.first_name, "first_name", 100);
     params.last_name = validate_line(params.last_name, "last_name", 100);
     params.language = validate_locale(params.language, "locale");
-    if (params.time_zone != time_zone_now && !is_time_zone(params.time_zone))
+    if (params.time_zone != current_time_zone && !is_time_zone(params.time_zone))
         throw invalid("time_zone", "Invalid time zone.");
     params.time_zone = canonical_zone_name(params.time_zone); // the database server may lack the old names
     return params;
@@ -298,25 +298,25 @@ notification_settings validate_settings(notification_settings params)
 
 async::task<http::response> profile_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto last = feedback_from_query(request);
-    co_return co_await render_profile_page(app, viewer, last);
+    const auto feedback = feedback_from_query(request);
+    co_return co_await render_profile_page(app, viewer, feedback);
 }
 
 async::task<http::response> mini_app_profile_fragment(
     gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto last = feedback_from_query(request);
-    co_return co_await render_mini_app_profile(app, viewer, last);
+    const auto feedback = feedback_from_query(request);
+    co_return co_await render_mini_app_profile(app, viewer, feedback);
 }
 
 // Here and below: a crash before COMMIT changes nothing. After COMMIT the change is stored, and sending the
 // form again changes nothing more.
 async::task<http::response> profile_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    form_feedback last;
+    form_feedback feedback;
     auto work = [&]() -> async::task<void> {
-        last.entered_profile = parse_profile_form(request);
-        const auto params = validate_settings(*last.entered_profile, viewer.time_zone);
+        feedback.entered_profile = parse_profile_form(request);
+        const auto params = validate_settings(*feedback.entered_profile, viewer.time_zone);
         const auto by = viewer.as_actor(request);
         co_await app.db.transact([&](db::transaction& tx) { save_profile(tx, by, viewer.user_id, params); });
     };
@@ -324,26 +324,26 @@ async::task<http::response> profile_form(gateway& app, http::request& request, c
     if (error.empty())
         co_return http::response::redirect("/profile?saved=1");
     const bool is_name = error.field == "first_name" || error.field == "last_name";
-    last.field = is_name || error.field == "time_zone" ? error.field : "language";
-    last.error = is_name ? msg("Use 100 characters or fewer.") : msg("Select an option from the list.");
-    co_return co_await render_profile_page(app, viewer, last);
+    feedback.field = is_name || error.field == "time_zone" ? error.field : "language";
+    feedback.error = is_name ? msg("Use 100 characters or fewer.") : msg("Select an option from the list.");
+    co_return co_await render_profile_page(app, viewer, feedback);
 }
 
 async::task<http::response> notification_settings_form(
     gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto last = co_await save_notification_form(app, request, viewer);
-    if (last.error.empty())
+    const auto feedback = co_await save_notification_form(app, request, viewer);
+    if (feedback.error.empty())
         co_return http::response::redirect("/profile?saved=notifications#notifications");
-    co_return co_await render_profile_page(app, viewer, last);
+    co_return co_await render_profile_page(app, viewer, feedback);
 }
 
 async::task<http::response> app_notifications_form(
     gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto last = co_await save_notification_form(app, request, viewer);
-    if (!last.error.empty())
-        co_return co_await render_mini_app_profile(app, viewer, last);
+    const auto feedback = co_await save_notification_form(app, request, viewer);
+    if (!feedback.error.empty())
+        co_return co_await render_mini_app_profile(app, viewer, feedback);
     http::response out;
     out.status = 204;
     out.headers.set("Location", "/profile?saved=notifications");
@@ -368,9 +368,9 @@ async::task<http::response> export_my_data_route(gateway& app, http::request& re
 async::task<http::response> delete_account_form(gateway& app, http::request& request, const visitor& viewer)
 {
     require_fresh_sign_in(viewer);
-    auto f = submitted_form(request);
-    const bool is_confirmed = confirmation_email_matches(f.text_or("email", ""), viewer.email);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const bool is_confirmed = confirmation_email_matches(submitted.text_or("email", ""), viewer.email);
+    submitted.reject_unread_fields();
     if (!is_confirmed)
         co_return co_await render_deletion_error(
             app, viewer, msg("Your account was not deleted: the email address does not match."));

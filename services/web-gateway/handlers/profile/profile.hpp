@@ -8,7 +8,7 @@ namespace coursegate::web_gateway {
 
 // Validate a change from a page or from the API. Both throw `request_error` naming the field. The current time zone
 // may stay even if the system no longer knows it.
-user_profile validate_settings(user_profile params, const std::string& time_zone_now);
+user_profile validate_settings(user_profile params, const std::string& current_time_zone);
 notification_settings validate_settings(notification_settings params);
 
 // GET /profile

@@ -28,17 +28,18 @@ constexpr auto both_have_roles = msg("Both accounts have a staff role. Ask an ad
 constexpr auto both_have_stepik =
     msg("These accounts are linked to different Stepik accounts. Ask an admin to merge them.");
 
-// A stranger's link to the bot may have put a Telegram account into an account. So in a merge that we offer, the account
-// that was entered by Telegram leaves, and its other sign-in methods end, as in the bot.
+// A victim who opens a stranger's link to the bot gets their Telegram account linked to the stranger's account. So if
+// we suggested the merge and one sign-in was by Telegram, that account is merged away and its other sign-in methods are
+// dropped, as in the bot.
 merge_authority self_merge_authority(const visitor& viewer, const other_account& other)
 {
     const bool involves_telegram = other.is_by_telegram || is_telegram_sign_in(viewer.auth.signed_in_by);
     return other.is_offered && involves_telegram ? merge_authority::telegram : merge_authority::full;
 }
 
-// Nothing unless both sign-ins count. Throws `request_error` if both accounts have a role or a verified Stepik ID.
-// Each sign-in by the user's own method has revoked the authors' access to that account (ownership_verification.hpp),
-// so as a rule all sign-in methods move, as they do for an admin.
+// Nullopt unless both sign-ins were the owner's own and are still valid. Throws `request_error` if both accounts have a
+// role or a verified Stepik ID. Each sign-in by the user's own method has revoked the authors' access to that account
+// (ownership_verification.hpp), so as a rule all sign-in methods move, as they do for an admin.
 std::optional<merge_plan> plan_self_merge(
     db::transaction& tx, const visitor& viewer, const std::optional<other_account>& other)
 {
@@ -50,7 +51,8 @@ std::optional<merge_plan> plan_self_merge(
                             ? not_by_telegram
                             : choose_merge_target(tx, viewer.user_id, other->user_id);
     auto plan = plan_merge(tx, target, target == viewer.user_id ? other->user_id : viewer.user_id, authority);
-    // The dropped ID could earn its lessons again, and pass them to one friend's account after another.
+    // A merge would free one of the two Stepik IDs, which could then bring its lessons to one friend's account after
+    // another.
     const auto has_stepik = [&](const user& account) {
         return account.stepik_user_id && is_verified_stepik_account(tx, *account.stepik_user_id);
     };
@@ -101,13 +103,13 @@ async::task<http::response> begin_self_merge_form(gateway& app, http::request& r
     const auto next = submitted_form(request).text_or("next", ""); // set if we have suggested the merge
     const auto path = with_next_param(std::string(self_merge_path), next);
     require_fresh_sign_in(viewer, path);
-    const bool counts = co_await app.db.transact([&](db::transaction& tx) {
+    const bool is_own_sign_in = co_await app.db.transact([&](db::transaction& tx) {
         const bool is_own = is_owners_session(tx, viewer);
         if (is_own && !is_sign_in_still_valid(tx, viewer.user_id, to_microseconds(viewer.auth.signed_in_at)))
             throw reauth_required(auth_challenge::sign_in, path);
         return is_own;
     });
-    if (!counts)
+    if (!is_own_sign_in)
         co_return http::response::redirect(path);
     auto out = http::response::redirect(with_next_param("/login?again=1", path));
     remember_other_account(app,
@@ -139,11 +141,11 @@ async::task<http::response> self_merge_form(gateway& app, http::request& request
         if (!plan || base::to_string(plan->source.id) != previewed_source_id)
             return false;
         merge_accounts(tx, by, plan->target.id, plan->source.id, self_merge_authority(viewer, *other));
-        visitor staying;
-        staying.user_id = session.user_id = plan->target.id;
+        visitor kept_account;
+        kept_account.user_id = session.user_id = plan->target.id;
         session.second_factor_verified_at =
-            staying.user_id == viewer.user_id ? viewer.auth.second_factor_verified_at : std::nullopt;
-        start_session(tx, staying.as_actor(request), session);
+            kept_account.user_id == viewer.user_id ? viewer.auth.second_factor_verified_at : std::nullopt;
+        start_session(tx, kept_account.as_actor(request), session);
         return true;
     });
     if (!is_done)

@@ -13,7 +13,7 @@ constexpr int max_includes_per_page = 8;
 
 // Staff pages are never included, because a fragment passes none of their checks.
 const upstream_daemon* daemon_of_include(
-    const upstream_client& all, const std::string& target, const visitor& viewer)
+    const upstream_client& upstreams, const std::string& target, const visitor& viewer)
 {
     const auto is_open = [&](const slices::route& route) {
         return route.method == "GET" && !route.fresh &&
@@ -21,22 +21,22 @@ const upstream_daemon* daemon_of_include(
                (route.open_to == slices::audience::anybody ||
                    (route.open_to == slices::audience::students && viewer.is_authenticated()));
     };
-    for (const auto& daemon : all.daemons())
+    for (const auto& daemon : upstreams.daemons())
         if (std::ranges::any_of(daemon.routes, is_open))
             return &daemon;
     return nullptr;
 }
 
-async::task<std::optional<site::page_part>> fetch_include(
-    gateway& app, http::request& request, const visitor& viewer, upstream_client& all, std::string target)
+async::task<std::optional<site::page_part>> fetch_include(gateway& app, http::request& request,
+    const visitor& viewer, upstream_client& upstreams, std::string target)
 {
     for (auto position = target.find("&amp;"); position != target.npos;
         position = target.find("&amp;", position + 1))
         target.erase(position + 1, 4);
-    const auto* daemon = daemon_of_include(all, target, viewer);
+    const auto* daemon = daemon_of_include(upstreams, target, viewer);
     if (daemon == nullptr)
         co_return std::nullopt;
-    auto response = co_await fetch_fragment(app, request, viewer, all, *daemon, target);
+    auto response = co_await fetch_fragment(app, request, viewer, upstreams, *daemon, target);
     const auto status = response.rest.status;
     if (status != 200 && status != 422 && status != 429) // with the last two, a form explains its error
         co_return std::nullopt;
@@ -46,22 +46,23 @@ async::task<std::optional<site::page_part>> fetch_include(
 } // namespace
 
 async::task<upstream_response> fetch_fragment(gateway& app, http::request& request, const visitor& viewer,
-    upstream_client& all, const upstream_daemon& daemon, std::string target)
+    upstream_client& upstreams, const upstream_daemon& daemon, std::string target)
 {
     site::caller by;
     by.viewer = viewer;
     by.address = request.remote_address;
     by.request_id = request.request_id;
-    http::client_request onward;
-    onward.method = "GET";
-    onward.url = std::move(target);
-    auto body_hash = base::sha256(onward.body);
-    auto response = co_await all.send(daemon, std::move(onward), by, std::move(body_hash), fragment_timeout);
+    http::client_request upstream_request;
+    upstream_request.method = "GET";
+    upstream_request.url = std::move(target);
+    auto body_hash = base::sha256(upstream_request.body);
+    auto response = co_await upstreams.send(
+        daemon, std::move(upstream_request), by, std::move(body_hash), fragment_timeout);
     co_return co_await read_upstream_response(app, std::move(response), by.viewer);
 }
 
-async::task<void> expand_includes(
-    gateway& app, http::request& request, const visitor& viewer, upstream_client& all, site::page_part& page)
+async::task<void> expand_includes(gateway& app, http::request& request, const visitor& viewer,
+    upstream_client& upstreams, site::page_part& page)
 {
     constexpr std::string_view opening = "<!--include ", closing = "<!--/include-->";
     auto& html = page.body;
@@ -74,7 +75,7 @@ async::task<void> expand_includes(
                 break;
             const auto from = position + opening.size();
             const auto target = html.substr(from, html.find("-->", from) - from);
-            const auto part = co_await fetch_include(app, request, viewer, all, target);
+            const auto part = co_await fetch_include(app, request, viewer, upstreams, target);
             if (part) {
                 html.replace(position, end + closing.size() - position, part->body);
                 page.scripts.insert(page.scripts.end(), part->scripts.begin(), part->scripts.end());
@@ -82,10 +83,11 @@ async::task<void> expand_includes(
             position = part ? position + part->body.size() : end;
         }
     }
-    catch (const std::runtime_error& no) { // down, slow or broken: the page waits for no further fragment
-        if (async::is_cancellation(no))
+    catch (const std::runtime_error& failure)
+    { // down, slow or broken: the page waits for no further fragment
+        if (async::is_cancellation(failure))
             throw;
-        request.log.warning("rendering a page without an included fragment", {{"detail", no.what()}});
+        request.log.warning("rendering a page without an included fragment", {{"detail", failure.what()}});
     }
 }
 

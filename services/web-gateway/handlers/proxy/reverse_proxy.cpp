@@ -51,7 +51,8 @@ struct upstream_route
 };
 using upstream_route_ptr = std::shared_ptr<const upstream_route>;
 
-// Where the daemon is asked whether it wants the body of a request.
+// The same route with the method OPTIONS, by which we ask the daemon whether it accepts a request before we read the
+// body.
 upstream_route_ptr options_route_of(upstream_route upstream)
 {
     upstream.route.method = "OPTIONS";
@@ -61,20 +62,20 @@ upstream_route_ptr options_route_of(upstream_route upstream)
 async::task<upstream_response> call_upstream(
     gateway& app, http::request& request, const visitor& viewer, const upstream_route& upstream)
 {
-    auto onward = build_upstream_request(request, upstream.route);
+    auto upstream_request = build_upstream_request(request, upstream.route);
     site::caller by;
     by.viewer = viewer;
     by.address = viewer.via_daemon ? std::string() : request.remote_address;
     by.request_id = request.request_id;
-    auto hash = [&] { return base::sha256(onward.body); };
-    auto body_hash = co_await app.user_limits.offload_if_large(onward.body.size(), hash);
+    auto hash = [&] { return base::sha256(upstream_request.body); };
+    auto body_hash = co_await app.user_limits.offload_if_large(upstream_request.body.size(), hash);
     auto response =
-        co_await upstream.client.send(upstream.daemon, std::move(onward), by, std::move(body_hash));
+        co_await upstream.client.send(upstream.daemon, std::move(upstream_request), by, std::move(body_hash));
     co_return co_await read_upstream_response(app, std::move(response), viewer);
 }
 
 // Builds the response that tells the caller of a daemon's failure.
-using error_renderer = http::response (*)(const gateway& app, int status, const reader& seen_by);
+using error_renderer = http::response (*)(const gateway& app, int status, const reader& page_reader);
 
 // An anonymous visitor has a language and no name.
 reader reader_for_request(const http::request& request, const visitor& viewer)
@@ -83,7 +84,7 @@ reader reader_for_request(const http::request& request, const visitor& viewer)
 }
 
 async::task<upstream_response> call_upstream_or_error(gateway& app, http::request& request,
-    const visitor& viewer, const upstream_route& upstream, error_renderer failed)
+    const visitor& viewer, const upstream_route& upstream, error_renderer render_error)
 {
     upstream_response out;
     try {
@@ -91,19 +92,19 @@ async::task<upstream_response> call_upstream_or_error(gateway& app, http::reques
         if (out.part)
             co_await expand_includes(app, request, viewer, upstream.client, *out.part);
     }
-    catch (const upstream_error& no) {
+    catch (const upstream_error& failure) {
         request.log.error("no valid response from the upstream service",
-            {{"daemon", upstream.daemon.name}, {"route", upstream.route.path}, {"detail", no.what()}});
-        out.rest = failed(app, no.status, reader_for_request(request, viewer));
+            {{"daemon", upstream.daemon.name}, {"route", upstream.route.path}, {"detail", failure.what()}});
+        out.rest = render_error(app, failure.status, reader_for_request(request, viewer));
     }
     co_return out;
 }
 
 // ---- Pages of the site ----
 
-http::response upstream_error_page(const gateway& app, int status, const reader& seen_by)
+http::response upstream_error_page(const gateway& app, int status, const reader& page_reader)
 {
-    return app.pages.error_page(status, seen_by);
+    return app.pages.error_page(status, page_reader);
 }
 
 // A fragment with data-embeds-player may frame the video player. Its script copies the frame from <template id="blank-player">.
@@ -164,11 +165,11 @@ async::task<http::response> fetch_storefront(gateway& app, http::request& reques
     visitor anonymous;
     anonymous.language = reader_of(request).language;
     anonymous.time_zone = browser_time_zone(request);
-    auto taken = co_await fetch_fragment(
+    auto response = co_await fetch_fragment(
         app, request, anonymous, shop.client, shop.daemon, shop.route.path + "?front=1");
-    if (taken.rest.status == 200)
-        storefront = std::move(taken.part);
-    co_return std::move(taken.rest);
+    if (response.rest.status == 200)
+        storefront = std::move(response.part);
+    co_return std::move(response.rest);
 }
 
 async::task<http::response> redirect_to_health(gateway&, http::request&, const visitor&)
@@ -197,8 +198,9 @@ async::task<http::response> home_page_with_storefront(
             co_await app.user_limits.run_for_anonymous(
                 shop->daemon.name, caller_network(request), request, probe);
         }
-        catch (const std::runtime_error& no) { // down, slow, busy or broken
-            request.log.warning("rendering the home page without the storefront", {{"detail", no.what()}});
+        catch (const std::runtime_error& failure) { // down, slow, busy or broken
+            request.log.warning(
+                "rendering the home page without the storefront", {{"detail", failure.what()}});
         }
     }
     if (!storefront)
@@ -207,11 +209,11 @@ async::task<http::response> home_page_with_storefront(
     co_return co_await run_in_database_share(app, request, render);
 }
 
-// ---- The Mini App: the same fragments, without a frame ----
+// ---- The Mini App: the same fragments, without the site's layout ----
 
-http::response upstream_error_in_app(const gateway& app, int, const reader& seen_by)
+http::response upstream_error_in_app(const gateway& app, int, const reader& page_reader)
 {
-    return app_error_response(app, 503, seen_by);
+    return app_error_response(app, 503, page_reader);
 }
 
 // The app sets a fragment by innerHTML, where no script runs. So app.js imports what these links name.
@@ -239,7 +241,7 @@ async::task<http::response> proxy_mini_app_fragment(
     co_return std::move(response.rest);
 }
 
-// ---- Programs ----
+// ---- API calls and webhooks ----
 
 http::response upstream_error_json(const gateway&, int status, const reader&)
 {
@@ -300,7 +302,7 @@ async::task<std::optional<body_sender>> identify_webhook_sender(
     throw base::dependency_down(upstream->daemon.name + " could not verify the provider webhook URL");
 }
 
-// ---- The table ----
+// ---- The route table ----
 
 access_level access_level_of(const slices::route& route)
 {
@@ -346,12 +348,15 @@ guarded_handler make_proxy_handler(gateway& app, const upstream_route_ptr& upstr
         return with_role_auth(app, {role::admin}, show);
     case slices::audience::tools: {
         const api_handler handle(
-            [upstream](gateway& gate, api_call& call) {
-                return proxy_api_call(gate, call.request, call.viewer, *upstream);
+            [upstream](gateway& handler_app, api_call& call) {
+                return proxy_api_call(handler_app, call.request, call.viewer, *upstream);
             },
             upstream->daemon.name, upstream->route.waits);
         return with_api_auth(app,
-            {upstream->route.scope, access_level_of(upstream->route), false, upstream->route.needs}, handle);
+            {.scope = upstream->route.scope,
+                .access = access_level_of(upstream->route),
+                .team_permission = upstream->route.needs},
+            handle);
     }
     case slices::audience::providers:
         return {[&app, upstream](
@@ -420,8 +425,9 @@ async::task<std::vector<health_section>> fetch_health_sections(
                 if (response.part && response.rest.status == 200)
                     out.back().html = std::move(response.part->body);
             }
-            catch (const std::runtime_error& no) { // down, slow or broken
-                request.log.warning("could not load a section of the Health page", {{"detail", no.what()}});
+            catch (const std::runtime_error& failure) { // down, slow or broken
+                request.log.warning(
+                    "could not load a section of the Health page", {{"detail", failure.what()}});
             }
         }
     co_return out;

@@ -15,7 +15,7 @@ http::client_settings upstream_client_settings()
     http::client_settings out;
     out.connect_timeout = std::chrono::seconds(1);
     out.connections_per_host = 64;
-    out.responses_open_circuit = false; // one broken page is no reason to close all others
+    out.responses_open_circuit = false; // a page that returns 5xx must not cut off the daemon's other pages
     out.circuit_after = 3;
     out.circuit_open = std::chrono::seconds(1);
     return out;

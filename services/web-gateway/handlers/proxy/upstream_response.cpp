@@ -40,7 +40,7 @@ http::response copy_status_and_headers(const http::streaming_response& from)
     return out;
 }
 
-// False: there is more.
+// Appends to `body` until it reaches `limit`. Returns whether the response was read to its end.
 async::task<bool> read_up_to(http::streaming_response& from, std::size_t limit, std::string& body)
 {
     while (body.size() < limit) {

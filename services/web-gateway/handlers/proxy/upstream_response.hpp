@@ -15,7 +15,7 @@ namespace coursegate::web_gateway {
 struct upstream_response
 {
     http::response rest;                   // has no body if `part` is set
-    std::optional<site::page_part> part{}; // of a page
+    std::optional<site::page_part> part{}; // set if the daemon returned a page fragment
 };
 
 // Only a few headers pass, never a cookie or a policy, and a redirect only to a path of this site. Short responses are

@@ -161,17 +161,17 @@ async::task<http::response> search_page(gateway& app, http::request& request, co
         auto body = [&](db::transaction& tx) {
             set_search_timeout(tx);
             const auto pages = list_searchable_pages(tx, app, viewer);
-            auto search = make_search_request(tx, input::parse_search_query(words), false);
+            auto search = make_search_request(tx, input::parse_search_query(words), /*allows_typos=*/false);
             auto groups = find_groups(tx, viewer, pages, search);
             if (groups.empty()) {
-                search = make_search_request(tx, {.words = search.query.words}, true);
+                search = make_search_request(tx, {.words = search.query.words}, /*allows_typos=*/true);
                 groups = find_groups(tx, viewer, pages, search);
             }
             auto shown = groups_json(tx, tr, viewer, std::move(groups), all_path, only_kind);
             return nlohmann::json{{"none", shown.empty()},
                 {"is_similar", search.allows_typos && !shown.empty()}, {"groups", shown}};
         };
-        const auto alone = co_await app.user_limits.acquire_heavy_slot(base::to_string(viewer.user_id));
+        const auto heavy_slot = co_await app.user_limits.acquire_heavy_slot(base::to_string(viewer.user_id));
         data.update(co_await app.db.snapshot(body));
     }
     co_return render_admin_page(app, viewer, search_path, "search", std::move(data));

@@ -26,7 +26,7 @@ constexpr auto builtin_subpages = std::to_array<builtin_page>({
     {"/profile/second-factor", msg("Two-factor authentication"), site::right::member},
 });
 
-// Their paths follow the course's.
+// Their paths are relative to /admin/courses/{course_id}.
 constexpr auto builtin_course_tabs = std::to_array<builtin_page>({
     {"", msg("Lessons"), site::right::member},
     {"#lessons", msg("Videos"), site::right::course},

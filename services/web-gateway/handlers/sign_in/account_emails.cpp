@@ -71,7 +71,8 @@ email_template email_template_for(account_email_kind kind)
             msg("The code can be used once and expires in 10 minutes. Do not share it: anyone who has it "
                 "can sign in as you. If you did not request it, ignore this email."),
             ""};
-    case account_email_kind::email_sign_in: // these two have no template
+    case account_email_kind::
+        email_sign_in: // render_account_email() handles this kind and the next without a template
     case account_email_kind::invitation:
     case account_email_kind::ways_in_changed:
         break;

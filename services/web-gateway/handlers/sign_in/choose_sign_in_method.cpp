@@ -50,7 +50,7 @@ async::task<http::response> permanent_method_page(gateway& app, http::request& r
     nlohmann::json data;
     data["next"] = next;
     data["is_needed"] = request.query.get("needed").has_value();
-    data["by_email_code"] = app.passwords.can_send_email();
+    data["can_send_email"] = app.passwords.can_send_email();
     data["methods"] = nlohmann::json::array();
     for (const auto provider : enabled_providers(app)) {
         nlohmann::json item;

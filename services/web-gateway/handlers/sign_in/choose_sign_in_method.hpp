@@ -12,8 +12,9 @@ namespace coursegate::web_gateway {
 // The path of that page, which then redirects to `next`.
 std::string permanent_method_path(const std::string& next);
 
-// For what would outlive a delegated session, such as a key or a second factor: a redirect to that page, which leads
-// back to `next`. Nothing if the session is the owner's own.
+// A session is delegated if an author's code or link began it. Call this before creating something that would outlive
+// it, such as an API key or a second factor. Returns a redirect to that page, which leads back to `next`. Nothing if
+// the session is the owner's own.
 async::task<std::optional<http::response>> redirect_if_delegated_session(
     gateway& app, const visitor& viewer, std::string next);
 

@@ -18,7 +18,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Telegram allows 64 characters after start=.
+// HMACs are truncated, because Telegram allows only 64 characters after start=.
 constexpr std::size_t short_hmac_bytes = 16;
 constexpr std::chrono::hours telegram_state_ttl{1};
 

@@ -57,9 +57,10 @@ nlohmann::json last_method_json(const gateway& app, const http::request& request
         out["last"] = {{"sentence", app.pages.text(language, sentence, args)},
             {"label", app.pages.text(language, label, args)}, {"address", address}};
     };
-    if (const auto w = parse_provider(last); w && enabled_providers(app).contains(*w))
+    if (const auto last_provider = parse_provider(last);
+        last_provider && enabled_providers(app).contains(*last_provider))
         offer(msg("You last signed in with {method} on this browser."), msg("Sign in with {method}"),
-            provider_sign_in_path(*w, next), title_of(*w));
+            provider_sign_in_path(*last_provider, next), title_of(*last_provider));
     else if (last == "password" && is_sign_in_method_enabled(app, sign_in_option::password))
         offer(msg("You last signed in with a password on this browser."), msg("Sign in with password"),
             with_next_param("/login/password", next));
@@ -72,18 +73,18 @@ nlohmann::json last_method_json(const gateway& app, const http::request& request
 http::response existing_account_prompt(
     const gateway& app, const http::request& request, identity_provider provider, const std::string& next)
 {
-    const auto seen_by = reader_of(request);
+    const auto page_reader = reader_of(request);
     auto data = last_method_json(
         app, request, with_next_param("/login/add-method?method=" + std::string(name_of(provider)), next));
     if (last_sign_in_method(request) == name_of(provider)) { // its button would lead back here
         data.erase("last");
-        data["same"]["method"] = title_of(provider);
+        data["same_provider"]["method"] = title_of(provider);
     }
-    data["unknown"] = app.pages.text(seen_by.language, msg("We found no account for this {method} sign-in."),
-        {{"method", std::string(title_of(provider))}});
+    data["no_account_text"] = app.pages.text(page_reader.language,
+        msg("We found no account for this {method} sign-in."), {{"method", std::string(title_of(provider))}});
     data["new_account_path"] = with_next_param(provider_sign_in_path(provider, "") + "?new_account=1", next);
     data["here"] = with_next_param("/login", next);
-    auto out = app.pages.render("existing_account_prompt", data, seen_by);
+    auto out = app.pages.render("existing_account_prompt", data, page_reader);
     out.headers.set("Cache-Control", "no-store");
     return out;
 }

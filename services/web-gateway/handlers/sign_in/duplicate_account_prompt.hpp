@@ -17,14 +17,14 @@ namespace coursegate::web_gateway {
 void set_last_method_cookie(http::response& response, sign_in_kind signed_in_by);
 void clear_last_method_cookie(http::response& response);
 bool is_returning_browser(const http::request& request);
-bool last_method_was_telegram(const http::request& request); // the last time
+bool last_method_was_telegram(const http::request& request);
 
 // For the existing-account prompt: {"last": {"sentence", "address", "label"}, "sign_in"}. `last` is missing if the
 // last method is unknown or disabled.
 nlohmann::json last_method_json(const gateway& app, const http::request& request, const std::string& next);
 
-// The question for a person whom `provider` has verified. Nothing is stored: continuing as a new user asks `provider`
-// again.
+// The page "Already have an account?" for a person whom `provider` has verified. Nothing is stored: continuing as a new
+// user asks `provider` again.
 http::response existing_account_prompt(
     const gateway& app, const http::request& request, identity_provider provider, const std::string& next);
 

@@ -64,7 +64,7 @@ email_form parse_email_form(const http::request& request)
     }
 }
 
-// The token follows from the email's ID and our key, so that a correct code can lead to the link's page.
+// The token is derived from the sign-in's ID and our key, so that a correct code can lead to the link's page.
 std::string derive_link_token(const gateway& app, const base::uuid& sign_in_id)
 {
     return base::to_hex(app.keys.hmac("email_sign_in_link", base::to_string(sign_in_id)));
@@ -93,7 +93,7 @@ http::response uncached_redirect(const std::string& path)
 std::optional<std::chrono::seconds> queue_code_email(db::transaction& tx, const gateway& app,
     const http::request& request, const attempt_keys& keys, const email_sign_in& pending)
 {
-    const auto state = load_sign_in_state(tx, keys, "");
+    const auto state = load_sign_in_state(tx, keys, /*email=*/"");
     if (const auto wait = lockout_remaining(state.failures, state.now))
         return wait;
     record_sign_in_failure(tx, keys);
@@ -150,7 +150,7 @@ bool needs_account_prompt(const http::request& request, email_match_status match
                                                       : match_status != email_match_status::can_sign_in;
 }
 
-// False if the person must first choose; then nothing has changed.
+// Returns false, and changes nothing, if the person must first answer "Already have an account?".
 bool complete_email_sign_in(db::transaction& tx, const gateway& app, const http::request& request,
     const email_sign_in& pending, bool creates_new_account)
 {
@@ -158,9 +158,9 @@ bool complete_email_sign_in(db::transaction& tx, const gateway& app, const http:
     if (found.status == email_match_status::is_reserved ||
         (!creates_new_account && needs_account_prompt(request, found.status)))
         return false;
-    const bool has_asked = find_email_sign_in_by_browser(
+    const bool is_requesting_browser = find_email_sign_in_by_browser(
         tx, pending.sign_in_id, derive_email_secrets(app, request, "").browser_hash)
-                               .has_value();
+                                           .has_value();
     consume_email_sign_in(tx, pending.sign_in_id);
     visitor viewer;
     viewer.user_id = find_or_create_by_email(
@@ -170,7 +170,7 @@ bool complete_email_sign_in(db::transaction& tx, const gateway& app, const http:
         sign_in_kind::mail_link);
     session.user_id = viewer.user_id;
     start_session(tx, viewer.as_actor(request), session);
-    if (!has_asked)
+    if (!is_requesting_browser)
         mark_session_as_forwardable(tx, session.session_id);
     return true;
 }
@@ -183,8 +183,8 @@ async::task<http::response> redirect_after_verification(
         co_return uncached_redirect("/login/email/link?token=" + token);
     count_sign_in();
     const auto session_token = derive_session_token(app, request, token);
-    const auto first = co_await landing_path(app, session_token, pending.next);
-    auto out = signed_in_response(session_token, first, sign_in_kind::mail_link);
+    const auto landing = co_await landing_path(app, session_token, pending.next);
+    auto out = signed_in_response(session_token, landing, sign_in_kind::mail_link);
     trust_browser(app, pending.email, out);
     co_return out;
 }
@@ -227,8 +227,8 @@ async::task<http::response> handle_expired_code(
         const auto token = derive_session_token(app, request, derive_link_token(app, *id));
         const bool is_signed_in = co_await is_session_active(app, token);
         if (is_signed_in) {
-            const auto first = co_await landing_path(app, token, submitted.next);
-            co_return signed_in_response(token, first, sign_in_kind::mail_link);
+            const auto landing = co_await landing_path(app, token, submitted.next);
+            co_return signed_in_response(token, landing, sign_in_kind::mail_link);
         }
     }
     co_return uncached_redirect(with_next_param("/login", submitted.next));
@@ -255,13 +255,14 @@ async::task<http::response> verify_submitted_code(
         co_return co_await handle_expired_code(app, request, submitted);
     auto digits = submitted.code;
     std::erase_if(digits, [](char c) { return c < '0' || c > '9'; });
-    if (digits.size() != email_code_digits) // no guess
+    if (digits.size() != email_code_digits) // does not count as a guess
         co_return co_await render_code_page(app, request, *pending, code_length_text, 422);
     const auto entered = derive_email_secrets(app, request, digits);
     email_code_result result;
     const bool is_signed_in = co_await app.db.transact([&](db::transaction& tx) {
         result = verify_email_code(tx, pending->email, entered);
-        return result.matching && complete_email_sign_in(tx, app, request, *result.matching, false);
+        return result.matching &&
+               complete_email_sign_in(tx, app, request, *result.matching, /*creates_new_account=*/false);
     });
     if (result.matching)
         co_return co_await redirect_after_verification(app, request, *result.matching, is_signed_in);
@@ -281,8 +282,8 @@ async::task<http::response> handle_expired_link(
 {
     const auto next = co_await app.db.transact(
         [&](db::transaction& tx) { return email_link_return_path(tx, base::sha256(token)); });
-    const auto here = co_await find_viewer(app, request);
-    if (here)
+    const auto current_viewer = co_await find_viewer(app, request);
+    if (current_viewer)
         co_return uncached_redirect(safe_redirect_path(next));
     log_failed_sign_in(app, request, "email", sign_in_failure::refused);
     co_return sign_in_error_page(app, request, 404, email_link_expired_text, "", next);
@@ -306,9 +307,9 @@ async::task<http::response> handle_link_page(
     data["token"] = submitted.token;
     data["email"] = pending->email;
     data["here"] = "/login/email/link?token=" + submitted.token;
-    data["may_begin"] = match_status != email_match_status::is_reserved;
+    data["may_create_account"] = match_status != email_match_status::is_reserved;
     const values args{{"email", pending->email}};
-    data["unknown"] = app.pages.text(reader_of(request).language,
+    data["no_account_text"] = app.pages.text(reader_of(request).language,
         match_status == email_match_status::is_new
             ? msg("There is no account for {email} yet.")
             : msg("{email} belongs to an account but has not been verified. Sign in with Stepik, Telegram, "
@@ -340,8 +341,8 @@ async::task<http::response> redeem_email_link(
     const auto session_token = derive_session_token(app, request, submitted.token);
     const bool was_signed_in = co_await is_session_active(app, session_token);
     if (was_signed_in) {
-        const auto first = co_await landing_path(app, session_token, next);
-        co_return signed_in_response(session_token, first, sign_in_kind::mail_link);
+        const auto landing = co_await landing_path(app, session_token, next);
+        co_return signed_in_response(session_token, landing, sign_in_kind::mail_link);
     }
     co_return co_await handle_expired_link(app, request, submitted.token);
 }

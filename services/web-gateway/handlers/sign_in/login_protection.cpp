@@ -25,17 +25,17 @@ std::optional<std::string> read_browser_cookie(const http::request& request)
     return browser && is_well_formed_token(*browser) ? browser : std::nullopt;
 }
 
-// "<number>.<HMAC of address and number>": it matches one address and does not reveal which. Where the address is
-// verified, the number is one of a few failure counters. Else it is "<user id>/<method>", and applies to that account
-// alone.
+// "<ID>.<HMAC of address and ID>": it matches one email address and does not reveal which. For a verified address, the
+// ID is one digit, which selects one of a few failure counters. Otherwise it is "<user id>/<method>", and applies to
+// that account alone.
 constexpr std::string_view trusted_cookie = "__Host-known";
 constexpr std::chrono::hours trusted_cookie_ttl{180 * 24};
 // The trusted browsers of an address share this many counters, so signing in again yields no more attempts.
 constexpr int trusted_counter_buckets = 4;
 
-std::string sign_browser_id(const gateway& app, const std::string& account, const std::string& number)
+std::string sign_browser_id(const gateway& app, const std::string& account, const std::string& trusted_id)
 {
-    return number + "." + base::to_hex(app.keys.hmac("known_browser", account + "\n" + number));
+    return trusted_id + "." + base::to_hex(app.keys.hmac("known_browser", account + "\n" + trusted_id));
 }
 
 // Empty if the browser has not signed in to this account.
@@ -43,9 +43,9 @@ std::string trusted_browser_id(const gateway& app, const http::request& request,
 {
     const auto header = request.headers.get("Cookie");
     const auto mark = find_cookie(header.value_or(""), trusted_cookie).value_or("");
-    const auto number = mark.substr(0, mark.find('.'));
-    const bool fits = base::equal_in_constant_time(mark, sign_browser_id(app, account, number));
-    return fits ? number : std::string();
+    const auto trusted_id = mark.substr(0, mark.find('.'));
+    const bool is_valid = base::equal_in_constant_time(mark, sign_browser_id(app, account, trusted_id));
+    return is_valid ? trusted_id : std::string();
 }
 
 std::string account_key_for_email(const std::string& email)
@@ -88,14 +88,14 @@ void set_browser_cookie(http::response& response, const browser_cookie& cookie)
 http::response render_login_form(const gateway& app, const http::request& request, std::string_view purpose,
     std::string_view page, const nlohmann::json& data, int status)
 {
-    // Reuse the browser's number if it has one: a second tab must not invalidate the first tab's form.
+    // Reuse the browser's ID if it has one: a second tab must not invalidate the first tab's form.
     const auto browser = identify_browser(request);
-    auto seen_by = reader_of(request);
-    seen_by.csrf = login_csrf_token(app, purpose, browser.id);
+    auto page_reader = reader_of(request);
+    page_reader.csrf = login_csrf_token(app, purpose, browser.id);
     auto shown = data;
     if (data.contains("token") && request.method == "GET")
         shown["here"] = request.target; // a change of language comes back to the one-time link
-    auto out = app.pages.render(page, shown, seen_by, status);
+    auto out = app.pages.render(page, shown, page_reader, status);
     set_browser_cookie(out, browser);
     out.headers.set("Cache-Control", "no-store");
     return out;
@@ -136,12 +136,12 @@ attempt_keys attempt_keys_of(
     const gateway& app, const http::request& request, const std::string& email, attempt_purpose purpose)
 {
     const auto account = account_key_for_email(email);
-    const auto number = trusted_browser_id(app, request, account);
-    const bool has_proved = number.size() == 1;
+    const auto trusted_id = trusted_browser_id(app, request, account);
+    const bool has_verified_address = trusted_id.size() == 1;
     attempt_keys out;
     // Skips the throttle queue.
-    out.is_known = has_proved || (purpose == attempt_purpose::sign_in && !number.empty());
-    out.account = limit_key(app, purpose, has_proved ? account + "\n" + number : account);
+    out.is_known = has_verified_address || (purpose == attempt_purpose::sign_in && !trusted_id.empty());
+    out.account = limit_key(app, purpose, has_verified_address ? account + "\n" + trusted_id : account);
     return out;
 }
 
@@ -154,10 +154,10 @@ std::string email_limit_key(const std::string& email)
 attempt_keys email_request_keys(
     const gateway& app, const http::request& request, const std::string& email, attempt_purpose purpose)
 {
-    const auto number = trusted_browser_id(app, request, account_key_for_email(email));
+    const auto trusted_id = trusted_browser_id(app, request, account_key_for_email(email));
     attempt_keys out;
-    out.is_known = number.size() == 1;
-    out.account = limit_key(app, purpose, email_limit_key(email) + (out.is_known ? "\n" + number : ""));
+    out.is_known = trusted_id.size() == 1;
+    out.account = limit_key(app, purpose, email_limit_key(email) + (out.is_known ? "\n" + trusted_id : ""));
     out.source =
         base::to_hex(app.keys.hmac("mail_source", http::networks_of(request.remote_address).back().name));
     return out;
@@ -173,21 +173,22 @@ void trust_browser(const gateway& app, const std::string& email, http::response&
 void trust_browser_for_account(const gateway& app, const std::string& email, const base::uuid& user_id,
     std::string_view method, http::response& response)
 {
-    const auto number = base::to_string(user_id) + "/" + std::string(method);
-    response.headers.add(
-        "Set-Cookie", format_set_cookie(trusted_cookie,
-                          sign_browser_id(app, account_key_for_email(email), number), trusted_cookie_ttl));
+    const auto trusted_id = base::to_string(user_id) + "/" + std::string(method);
+    response.headers.add("Set-Cookie",
+        format_set_cookie(trusted_cookie, sign_browser_id(app, account_key_for_email(email), trusted_id),
+            trusted_cookie_ttl));
 }
 
 std::optional<std::pair<base::uuid, attempt_keys>> trusted_browser_attempt_keys(
     const gateway& app, const http::request& request, const std::string& email)
 {
-    const auto number = trusted_browser_id(app, request, account_key_for_email(email));
-    const auto slash = number.find('/');
-    const auto user_id = base::parse_uuid(number.substr(0, slash));
-    if (slash == number.npos || !user_id.has_value())
+    const auto trusted_id = trusted_browser_id(app, request, account_key_for_email(email));
+    const auto slash = trusted_id.find('/');
+    const auto user_id = base::parse_uuid(trusted_id.substr(0, slash));
+    if (slash == trusted_id.npos || !user_id.has_value())
         return std::nullopt;
-    return std::pair(*user_id, attempt_keys{limit_key(app, attempt_purpose::sign_in, "\n" + number), true});
+    return std::pair(*user_id,
+        attempt_keys{limit_key(app, attempt_purpose::sign_in, "\n" + trusted_id), /*is_known=*/true});
 }
 
 void throttled_attempt::record_failure()
@@ -198,7 +199,7 @@ void throttled_attempt::record_failure()
 async::task<throttled_attempt> begin_throttled_attempt(
     gateway& app, const http::request& request, const attempt_keys& keys, attempt_kind kind)
 {
-    constexpr double emails = 4; // emails allowed per allowed failure
+    constexpr double emails_per_failure = 4;
     throttled_attempt out;
     out.throttle = &app.user_limits.throttle;
     out.account = keys.account;
@@ -206,9 +207,10 @@ async::task<throttled_attempt> begin_throttled_attempt(
     for (const auto& network : http::networks_of(request.remote_address)) {
         const auto free = sign_in_throttle::free_failures * network.times;
         out.network = network.name;
-        out.from.push_back(kind == attempt_kind::email
-                               ? sign_in_throttle::network{"letters to " + network.name, emails * free}
-                               : sign_in_throttle::network{network.name, free});
+        out.from.push_back(
+            kind == attempt_kind::email
+                ? sign_in_throttle::network{"letters to " + network.name, emails_per_failure * free}
+                : sign_in_throttle::network{network.name, free});
     }
     sign_in_throttle::clock::duration delay{};
     if (!out.is_known)

@@ -24,8 +24,7 @@
 
 namespace coursegate::web_gateway {
 
-// The number in the cookie. Code that binds something to this browser must also send the cookie
-// (set_browser_cookie).
+// The browser's random ID. Code that binds something to this browser must also send the cookie (set_browser_cookie).
 struct browser_cookie
 {
     std::string id;
@@ -85,8 +84,9 @@ void trust_browser(const gateway& app, const std::string& email, http::response&
 void trust_browser_for_account(const gateway& app, const std::string& email, const base::uuid& user_id,
     std::string_view method, http::response& response);
 
-// The account at which such a browser may go on trying when the address has no attempts left, and the keys of these
-// attempts. The caller must compare them with the secrets of no other account.
+// For a browser marked by trust_browser_for_account(): the account that it may still try when the address is locked
+// out, and the keys under which these attempts count. The caller must compare them with the secrets of no other
+// account.
 std::optional<std::pair<base::uuid, attempt_keys>> trusted_browser_attempt_keys(
     const gateway& app, const http::request& request, const std::string& email);
 

@@ -56,7 +56,7 @@ bool can_offer_merge(db::transaction& tx, const visitor& viewer)
     return is_owners_session(tx, viewer) && !may_be_forwarded(tx, viewer.session_id);
 }
 
-// The session stays, so a person who declines is where they were. A crash loses only the proof.
+// The current session continues, so a person who declines the merge stays signed in. A crash loses only the proof.
 async::task<std::optional<http::response>> offer_merge(gateway& app, const http::request& request,
     const visitor& viewer, const identity& proved, const std::string& next)
 {

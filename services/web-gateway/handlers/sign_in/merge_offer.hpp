@@ -28,8 +28,8 @@ std::optional<other_account> read_other_account(
 // False if the session began with a code or a link from staff.
 bool is_owners_session(db::transaction& tx, const visitor& viewer);
 
-// For a signed-in person who has just proved an identity of another account: counts that as a sign-in to it, and leads
-// to the question, and from there to `next`. Nullopt if these accounts cannot be merged this way.
+// For a signed-in person who has just proved an identity of another account: counts that as a sign-in to it, and
+// redirects to the merge confirmation, and from there to `next`. Nullopt if these accounts cannot be merged this way.
 async::task<std::optional<http::response>> offer_merge(gateway& app, const http::request& request,
     const visitor& viewer, const identity& proved, const std::string& next);
 

@@ -118,8 +118,8 @@ async::task<http::response> handle_expired_attempt(
     gateway& app, http::request& request, identity_provider provider)
 {
     const auto next = saved_return_path(request);
-    const auto here = co_await find_viewer(app, request);
-    if (here)
+    const auto current_viewer = co_await find_viewer(app, request);
+    if (current_viewer)
         co_return http::response::redirect(safe_redirect_path(next));
     log_failed_sign_in(app, request, name_of(provider), sign_in_failure::refused);
     co_return sign_in_error_page(app, request, 403, attempt_expired_text, title_of(provider), next);
@@ -161,15 +161,15 @@ async::task<http::response> redirect_to_provider(
             "could not start sign-in", {{"method", name_of(provider)}, {"detail", address.error().detail}});
         co_return failed_attempt_response(app, request, attempt, 502, provider_down_text);
     }
-    const bool remembered =
+    const bool is_saved =
         co_await app.db.transact([&](db::transaction& tx) { return save_sign_in_attempt(tx, attempt); });
-    if (!remembered)
+    if (!is_saved)
         co_return render_message_page(
             app, reader_of(request), 403, link_failed_text, session_ended_text, "/login");
     auto out = http::response::redirect(*address);
-    auto numbers = read_attempt_cookie(request);
-    numbers.insert(numbers.begin(), cookie);
-    set_attempt_cookie(out, numbers);
+    auto attempt_tokens = read_attempt_cookie(request);
+    attempt_tokens.insert(attempt_tokens.begin(), cookie);
+    set_attempt_cookie(out, attempt_tokens);
     save_return_path(request, out, derive_oauth_state(app, cookie), attempt.next);
     out.headers.set("Cache-Control", "no-store");
     co_return out;
@@ -215,11 +215,11 @@ std::optional<base::uuid> claim_or_create_account(db::transaction& tx, const gat
 sign_in_result sign_in_with_identity(db::transaction& tx, const gateway& app, const http::request& request,
     const identity& identity, const sign_in_attempt& attempt, new_session session)
 {
-    visitor signing;
+    visitor signing_in;
     auto owner = find_identity_owner(tx, identity);
     if (owner && !identity.verified_emails.empty()) { // known already, but the address is verified again
-        signing.user_id = *owner;
-        link_identity(tx, signing.as_actor(request), *owner, identity);
+        signing_in.user_id = *owner;
+        link_identity(tx, signing_in.as_actor(request), *owner, identity);
     }
     const bool may_sign_up =
         identity.verified_emails.empty()
@@ -242,7 +242,7 @@ sign_in_result sign_in_with_identity(db::transaction& tx, const gateway& app, co
     // Telegram gives no email, and most people with an unknown Telegram account already have an account here that is
     // not linked yet. So create an account only for a public page.
     if (!owner && may_sign_up) {
-        actor by = signing.as_actor(request);
+        actor by = signing_in.as_actor(request);
         by.principal = "sign-in/telegram";
         new_user params;
         params.first_name = identity.first_name;
@@ -254,24 +254,24 @@ sign_in_result sign_in_with_identity(db::transaction& tx, const gateway& app, co
     }
     if (!owner)
         return sign_in_result::no_account;
-    signing.user_id = *owner;
+    signing_in.user_id = *owner;
     session.user_id = *owner;
-    start_session(tx, signing.as_actor(request), session);
+    start_session(tx, signing_in.as_actor(request), session);
     return sign_in_result::signed_in;
 }
 
 http::response email_exists_page(const gateway& app, const http::request& request, identity_provider provider,
-    const std::string& next, bool may_begin)
+    const std::string& next, bool may_create_account)
 {
-    const auto seen_by = reader_of(request);
+    const auto page_reader = reader_of(request);
     nlohmann::json data;
-    data["sentence"] =
-        app.pages.text(seen_by.language, email_exists_text, {{"method", std::string(title_of(provider))}});
+    data["sentence"] = app.pages.text(
+        page_reader.language, email_exists_text, {{"method", std::string(title_of(provider))}});
     data["sign_in"] = data["here"] = with_next_param("/login", next);
     data["new_account_path"] =
-        may_begin ? with_next_param(provider_sign_in_path(provider, "") + "?new_account=1", next)
-                  : std::string();
-    auto out = app.pages.render("sign_in_error", data, seen_by, 403);
+        may_create_account ? with_next_param(provider_sign_in_path(provider, "") + "?new_account=1", next)
+                           : std::string();
+    auto out = app.pages.render("sign_in_error", data, page_reader, 403);
     out.headers.set("Cache-Control", "no-store");
     return out;
 }
@@ -287,8 +287,8 @@ async::task<http::response> complete_provider_sign_in(
     });
     if (result == sign_in_result::signed_in) {
         count_sign_in();
-        const auto first = co_await landing_path(app, token, attempt.next);
-        co_return signed_in_response(token, first, sign_in_kind_of(identity.provider));
+        const auto landing = co_await landing_path(app, token, attempt.next);
+        co_return signed_in_response(token, landing, sign_in_kind_of(identity.provider));
     }
     if (result == sign_in_result::returning_browser)
         co_return existing_account_prompt(app, request, identity.provider, attempt.next);
@@ -324,12 +324,12 @@ async::task<http::response> complete_identity_link(
         co_return render_message_page(
             app, reader_of(request), 403, link_failed_text, session_ended_text, "/login");
     const auto by = viewer->as_actor(request);
-    ownership_proof shown;
-    shown.session_id = viewer->session_id;
+    ownership_proof proof;
+    proof.session_id = viewer->session_id;
     bool suggests_merge = false;
     bool warns_of_email = false;
     const auto result = co_await app.db.transact([&](db::transaction& tx) {
-        const auto outcome = link_identity(tx, by, viewer->user_id, identity, shown, attempt.replaces);
+        const auto outcome = link_identity(tx, by, viewer->user_id, identity, proof, attempt.replaces);
         if (outcome == link_result::linked || outcome == link_result::already_linked)
             request_enrollment_syncs(tx, by, identity, viewer->user_id);
         suggests_merge = outcome == link_result::linked && can_offer_merge(tx, *viewer) &&
@@ -350,8 +350,8 @@ async::task<http::response> complete_identity_link(
     }
     const bool is_linked_elsewhere = result == link_result::linked_to_other_user;
     if (is_linked_elsewhere)
-        if (auto question = co_await offer_merge(app, request, *viewer, identity, attempt.next))
-            co_return std::move(*question);
+        if (auto merge_offer = co_await offer_merge(app, request, *viewer, identity, attempt.next))
+            co_return std::move(*merge_offer);
     co_return render_message_page(app, reader_of(*viewer), 409, link_failed_text,
         is_linked_elsewhere ? linked_to_other_text : already_linked_text,
         std::string(is_linked_elsewhere ? self_merge_path : identities_path), title_of(identity.provider));
@@ -387,11 +387,11 @@ async::task<http::response> handle_provider_callback(
     if (is_reauthentication(*attempt))
         reauthenticating = co_await find_viewer(app, request);
     if (provider == identity_provider::stepik && !attempt->session_id && !reauthenticating) {
-        auto session = co_await verify_stepik_callback(app, request, *cookie);
-        if (!session.has_value())
-            co_return not_verified(session.error());
+        auto stepik_user = co_await verify_stepik_callback(app, request, *cookie);
+        if (!stepik_user.has_value())
+            co_return not_verified(stepik_user.error());
         co_return co_await handle_stepik_sign_in(
-            app, request, std::move(*session), attempt->next, attempt->replaces);
+            app, request, std::move(*stepik_user), attempt->next, attempt->replaces);
     }
     const auto verified = co_await verify_provider_callback(app, request, provider, *cookie);
     if (!verified.has_value())
@@ -525,8 +525,8 @@ async::task<http::response> provider_callback_page(gateway& app, http::request& 
         if (!provider || !is_provider_enabled(app, *provider))
             co_return provider_not_found_page(app, request);
         auto out = co_await handle_provider_callback(app, request, *provider);
-        // A tab that fails leaves the attempts of the other tabs. A tab that goes on ends them: those tabs then
-        // go on in this session, and don't replace it under the page that is already open.
+        // If this tab's sign-in failed, the attempts of other tabs stay valid. If it succeeded, they are dropped, so
+        // those tabs continue in the new session instead of replacing it under the page that is already open.
         const auto own = find_attempt_by_state(app, request);
         auto others = read_attempt_cookie(request);
         std::erase(others, own.value_or(""));
@@ -547,9 +547,9 @@ async::task<http::response> provider_callback_page(gateway& app, http::request& 
     co_return database_unavailable_page(app, request);
 }
 
-// The only page that runs a third party's script. The script finds nothing there: the page is rendered as for
-// an anonymous visitor, so none of its forms is worth sending, and it may contact only Telegram. The frame
-// opens a popup, which must be able to reach the frame again (Cross-Origin-Opener-Policy).
+// The only page that runs a third party's script. The script can steal nothing there: the page is rendered as for an
+// anonymous visitor, so none of its forms is worth sending, and it may contact only Telegram. The widget's iframe opens
+// a popup, which must be able to reach that iframe again (Cross-Origin-Opener-Policy).
 async::task<http::response> telegram_widget_page(gateway& app, http::request& request)
 {
     if (!uses_telegram_widget(app, identity_provider::telegram))

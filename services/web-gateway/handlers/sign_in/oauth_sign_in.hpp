@@ -74,7 +74,7 @@ std::string provider_sign_in_path(identity_provider provider, const std::string&
 nlohmann::json provider_buttons_json(
     const gateway& app, const std::string& language, const std::string& next);
 
-// Public: /login/<way>, /login/<way>/callback.
+// Public: /login/<provider>, /login/<provider>/callback.
 async::task<http::response> start_provider_sign_in(gateway& app, http::request& request);
 async::task<http::response> provider_callback_page(gateway& app, http::request& request);
 

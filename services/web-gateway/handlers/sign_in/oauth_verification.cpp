@@ -114,17 +114,17 @@ std::vector<std::string> read_attempt_cookie(const http::request& request)
     const auto header = request.headers.get("Cookie");
     std::istringstream cookie(find_cookie(header.value_or(""), attempt_cookie).value_or(""));
     std::vector<std::string> out;
-    for (std::string number; out.size() < max_attempts && std::getline(cookie, number, '.');)
-        if (is_well_formed_token(number))
-            out.push_back(number);
+    for (std::string attempt_token; out.size() < max_attempts && std::getline(cookie, attempt_token, '.');)
+        if (is_well_formed_token(attempt_token))
+            out.push_back(attempt_token);
     return out;
 }
 
-void set_attempt_cookie(http::response& response, const std::vector<std::string>& numbers)
+void set_attempt_cookie(http::response& response, const std::vector<std::string>& tokens)
 {
     std::string value;
-    for (std::size_t i = 0; i < std::min(numbers.size(), max_attempts); ++i)
-        value += (i == 0 ? "" : ".") + numbers[i];
+    for (std::size_t i = 0; i < std::min(tokens.size(), max_attempts); ++i)
+        value += (i == 0 ? "" : ".") + tokens[i];
     response.headers.add("Set-Cookie", value.empty() ? format_expired_cookie(attempt_cookie)
                                                      : format_set_cookie(attempt_cookie, value, attempt_ttl));
 }
@@ -132,9 +132,9 @@ void set_attempt_cookie(http::response& response, const std::vector<std::string>
 std::optional<std::string> find_attempt_by_state(const gateway& app, const http::request& request)
 {
     const auto state = request.query.get("state").value_or("");
-    for (const auto& number : read_attempt_cookie(request))
-        if (base::equal_in_constant_time(state, derive_oauth_state(app, number)))
-            return number;
+    for (const auto& attempt_token : read_attempt_cookie(request))
+        if (base::equal_in_constant_time(state, derive_oauth_state(app, attempt_token)))
+            return attempt_token;
     return std::nullopt;
 }
 
@@ -165,16 +165,16 @@ async::task<base::result<stepik_visitor>> verify_stepik_callback(
     const auto code = authorization_code_of(request);
     if (!code.has_value())
         co_return code.error();
-    auto session = co_await app.user_limits.yield_share_during(request,
+    auto stepik_user = co_await app.user_limits.yield_share_during(request,
         app.providers.stepik->exchange_code(
             *code, app.providers.callback_url(identity_provider::stepik), derive_pkce_verifier(app, cookie)));
-    if (!session.has_value())
-        co_return session;
+    if (!stepik_user.has_value())
+        co_return stepik_user;
     // The tokens are stored before the account is linked, so a crash can't leave a new link without them.
     co_await app.db.transact([&](db::transaction& tx) {
-        save_stepik_connection(tx, app.keys, session->account.id, session->tokens);
+        save_stepik_connection(tx, app.keys, stepik_user->account.id, stepik_user->tokens);
     });
-    co_return session;
+    co_return stepik_user;
 }
 
 async::task<base::result<identity>> verify_provider_callback(
@@ -183,26 +183,27 @@ async::task<base::result<identity>> verify_provider_callback(
     if (uses_telegram_widget(app, idp))
         co_return co_await verify_widget_callback(app, request);
     if (idp == identity_provider::stepik) {
-        auto session = co_await verify_stepik_callback(app, request, cookie);
-        if (!session.has_value())
-            co_return session.error();
+        auto stepik_user = co_await verify_stepik_callback(app, request, cookie);
+        if (!stepik_user.has_value())
+            co_return stepik_user.error();
         const auto course_ids =
             co_await app.db.transact([](db::transaction& tx) { return courses_using_student_tokens(tx); });
         const auto with_emails = co_await app.user_limits.yield_share_during(
-            request, app.providers.stepik->load_account_details(std::move(*session), course_ids));
+            request, app.providers.stepik->load_account_details(std::move(*stepik_user), course_ids));
         co_return identity_of(with_emails);
     }
     const auto code = authorization_code_of(request);
     if (!code.has_value())
         co_return code.error();
-    oidc_callback back;
-    back.code = *code;
-    back.issuer = request.query.get("iss");
-    back.redirect_uri = app.providers.callback_url(idp);
-    back.nonce = derive_nonce(app, cookie);
-    back.verifier = derive_pkce_verifier(app, cookie);
+    oidc_callback callback;
+    callback.code = *code;
+    callback.issuer = request.query.get("iss");
+    callback.redirect_uri = app.providers.callback_url(idp);
+    callback.nonce = derive_nonce(app, cookie);
+    callback.verifier = derive_pkce_verifier(app, cookie);
     auto& provider = idp == identity_provider::google ? *app.providers.google : *app.providers.telegram;
-    const auto claims = co_await app.user_limits.yield_share_during(request, provider.exchange_code(back));
+    const auto claims =
+        co_await app.user_limits.yield_share_during(request, provider.exchange_code(callback));
     if (!claims.has_value())
         co_return claims.error();
     if (idp == identity_provider::google)

@@ -1,7 +1,8 @@
 // Verifies who a browser's user is when the browser comes back from Google, Telegram or Stepik.
 //
-// The browser's cookie holds a random number for each tab that is away. The state (which must come back), the nonce (which must be in
-// the token) and the PKCE verifier (which only we know until then) are HMACs of that number under our key.
+// The browser's cookie holds a random token for each tab that is at a provider. The state (which must come back), the
+// nonce (which must be in the token) and the PKCE verifier (which only we know until then) are HMACs of that token
+// under our key.
 #pragma once
 
 #include "handlers/sign_in/oauth_sign_in.hpp"
@@ -16,10 +17,10 @@ namespace coursegate::web_gateway {
 inline constexpr std::string_view attempt_cookie = "__Host-attempt";
 inline constexpr std::size_t max_attempts = 4;
 
-// The numbers in the cookie, the newest first.
+// The tokens in the cookie, the newest first.
 std::vector<std::string> read_attempt_cookie(const http::request& request);
-void set_attempt_cookie(http::response& response, const std::vector<std::string>& numbers);
-// The number to which the query's `state` belongs.
+void set_attempt_cookie(http::response& response, const std::vector<std::string>& tokens);
+// The token to which the query's `state` belongs.
 std::optional<std::string> find_attempt_by_state(const gateway& app, const http::request& request);
 
 std::string derive_oauth_state(const gateway& app, const std::string& cookie);

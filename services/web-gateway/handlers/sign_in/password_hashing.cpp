@@ -59,7 +59,7 @@ const std::string& dummy_hash()
 } // namespace
 
 password_service::password_service(std::optional<mail::settings> mail)
-    : mail(std::move(mail)), hashing({"password-hashing", hashing_threads, 16}),
+    : mail(std::move(mail)), hashing({.name = "password-hashing", .threads = hashing_threads, .queue = 16}),
       hashers(hashing_queue_limits())
 {}
 
@@ -75,8 +75,8 @@ async::task<bool> verify_password(
 {
     const auto slot = co_await passwords.hashers.acquire(std::move(by), goes_first);
     auto work = [password = std::move(password), hash = std::move(hash)] {
-        const bool fits = verify_password_blocking(password, hash.empty() ? dummy_hash() : hash);
-        return fits && !hash.empty();
+        const bool is_correct = verify_password_blocking(password, hash.empty() ? dummy_hash() : hash);
+        return is_correct && !hash.empty();
     };
     co_return co_await passwords.hashing.run(std::move(work));
 }

@@ -36,8 +36,9 @@ constexpr std::string_view sign_in_purpose = "password_csrf";
 constexpr std::string_view reset_purpose = "password_email_csrf";
 constexpr std::string_view set_purpose = "password_set_csrf";
 constexpr std::size_t min_password_length = 10; // characters
-// An anonymous form holds a new password twice, and a character takes up to 12 bytes there. The rest of the 4 KB is
-// too little for `next`, so that goes in the form's URL. Longer passwords that are set already sign in.
+// Unauthenticated bodies are limited to 4 KB. The form holds the new password twice, at up to 12 bytes per character
+// when percent-encoded, which leaves no room for `next`, so that goes in the form's URL. The limit applies only to new
+// passwords.
 constexpr std::size_t max_password_length = 128; // characters
 
 constexpr auto wrong_password_text = msg("Incorrect email or password.");
@@ -101,12 +102,12 @@ http::response render_password_form(const gateway& app, const http::request& req
     data["email"] = input.email.size() <= 254 ? input.email : std::string();
     data["next"] = input.next.empty() ? std::string() : safe_redirect_path(input.next);
     data["sign_in"] = with_next_param("/login", input.next);
-    data["by_email_code"] = with_next_param("/login/password/email", input.next);
-    data["set_at"] = with_next_param("/login/password/set", input.next);
+    data["reset_path"] = with_next_param("/login/password/email", input.next);
+    data["set_password_path"] = with_next_param("/login/password/set", input.next);
     data["token"] = input.token;
-    data["held"] = input.current_methods;
+    data["current_methods"] = input.current_methods;
     data["error"] = std::move(error);
-    data["mails"] = app.passwords.can_send_email();
+    data["can_send_email"] = app.passwords.can_send_email();
     data["here"] = data["sign_in"];
     return render_login_form(app, request, purpose, page, data, status);
 }
@@ -134,10 +135,10 @@ password_candidates load_password_candidates(db::transaction& tx, const attempt_
     password_candidates out;
     out.keys = keys;
     out.passwords = find_passwords_by_email(tx, email);
-    auto state = load_sign_in_state(tx, keys, "");
+    auto state = load_sign_in_state(tx, keys, /*email=*/"");
     if (trusted_keys && lockout_remaining(state.failures, state.now)) {
         out.keys = trusted_keys->second;
-        state = load_sign_in_state(tx, out.keys, "");
+        state = load_sign_in_state(tx, out.keys, /*email=*/"");
         std::erase_if(
             out.passwords, [&](const stored_password& p) { return p.user_id != trusted_keys->first; });
     }
@@ -158,8 +159,8 @@ password_attempt finish_password_attempt(db::transaction& tx, const http::reques
     const std::string& email, const password_candidates& candidates, new_session session)
 {
     password_attempt out;
-    const auto s = load_sign_in_state(tx, candidates.keys, "");
-    out.wait = lockout_remaining(s.failures, s.now);
+    const auto state = load_sign_in_state(tx, candidates.keys, /*email=*/"");
+    out.wait = lockout_remaining(state.failures, state.now);
     if (out.wait)
         return out;
     if (!candidates.matching ||
@@ -168,9 +169,9 @@ password_attempt finish_password_attempt(db::transaction& tx, const http::reques
         record_sign_in_failure(tx, candidates.keys);
         return out;
     }
-    visitor signing;
-    signing.user_id = session.user_id = candidates.matching->user_id;
-    start_session(tx, signing.as_actor(request), session);
+    visitor signing_in;
+    signing_in.user_id = session.user_id = candidates.matching->user_id;
+    start_session(tx, signing_in.as_actor(request), session);
     out.is_valid = true;
     out.is_email_verified = find_email_recipient(tx, email, session.user_id).is_verified;
     return out;
@@ -211,16 +212,17 @@ async::task<http::response> sign_in_with_password(
         log_failed_sign_in(app, request, "password", sign_in_failure::must_wait, input.email);
         co_return rate_limited_page(app, request, sign_in_purpose, "password", input, *candidates.wait);
     }
-    // An empty hash costs the same work and matches nothing. Without a mail server an author can set a password beside
-    // somebody else's address, and must not learn from the time whether the address has another.
+    // Pad the list with empty hashes, which take as long to check and match nothing. Without a mail server, an author
+    // can set a password on an account with somebody else's address, and must not learn from the response time whether
+    // another account has that address.
     const std::size_t hashes = app.passwords.can_send_email() ? 1 : max_passwords_per_email;
     candidates.passwords.resize(std::max(candidates.passwords.size(), hashes));
     const base::secret password(input.password);
-    for (const auto& kept : candidates.passwords) {
-        const bool fits = co_await app.user_limits.yield_share_during(
-            request, verify_password(app.passwords, password, kept.hash, attempt.network, attempt.is_known));
-        if (fits) {
-            candidates.matching = kept;
+    for (const auto& candidate : candidates.passwords) {
+        const bool is_correct = co_await app.user_limits.yield_share_during(request,
+            verify_password(app.passwords, password, candidate.hash, attempt.network, attempt.is_known));
+        if (is_correct) {
+            candidates.matching = candidate;
             break;
         }
     }
@@ -242,8 +244,8 @@ async::task<http::response> sign_in_with_password(
     count_sign_in();
     co_await rehash_password_if_needed(
         app, candidates.matching->user_id, candidates.matching->hash, password);
-    const auto first = co_await landing_path(app, token, input.next);
-    auto response = signed_in_response(token, first, sign_in_kind::password);
+    const auto landing = co_await landing_path(app, token, input.next);
+    auto response = signed_in_response(token, landing, sign_in_kind::password);
     if (result.is_email_verified)
         trust_browser(app, input.email, response);
     else
@@ -262,7 +264,7 @@ void queue_reset_link(db::transaction& tx, const gateway& app, const email_recip
         token_with_next_param(token, next), source);
 }
 
-// ---- Setting ----
+// ---- Setting a password by an emailed link ----
 
 // Returns the link's owner; nothing if the link is used up or expired.
 std::optional<base::uuid> redeem_reset_link(db::transaction& tx, const http::request& request,
@@ -285,8 +287,8 @@ std::optional<base::uuid> redeem_reset_link(db::transaction& tx, const http::req
 // A person who is already signed in is led to the profile, which shows that a password is set.
 async::task<http::response> expired_reset_link_page(gateway& app, http::request& request, std::string next)
 {
-    const auto here = co_await find_viewer(app, request);
-    if (here)
+    const auto current_viewer = co_await find_viewer(app, request);
+    if (current_viewer)
         co_return http::response::redirect(next.empty() ? "/profile/password" : safe_redirect_path(next));
     log_failed_sign_in(app, request, "password_link", sign_in_failure::refused);
     co_return render_message_page(app, reader_of(request), 404, reset_link_heading, reset_link_expired_text,
@@ -299,8 +301,8 @@ async::task<http::response> handle_repeated_reset(
 {
     const bool is_signed_in = co_await is_session_active(app, session_token);
     if (is_signed_in) {
-        const auto first = co_await landing_path(app, session_token, next);
-        co_return signed_in_response(session_token, first, sign_in_kind::password);
+        const auto landing = co_await landing_path(app, session_token, next);
+        co_return signed_in_response(session_token, landing, sign_in_kind::password);
     }
     co_return co_await expired_reset_link_page(app, request, next);
 }
@@ -309,14 +311,15 @@ async::task<http::response> handle_repeated_reset(
 async::task<password_input> with_sign_in_methods(
     gateway& app, http::request& request, password_input input, base::uuid owner)
 {
-    const auto here = co_await find_viewer(app, request);
+    const auto current_viewer = co_await find_viewer(app, request);
     std::vector<sign_in_method> methods;
     co_await app.db.transact([&](db::transaction& tx) { methods = list_sign_in_methods(tx, owner); });
-    // About to be replaced.
+    // The old password gets no checkbox, because the form replaces it.
     std::erase_if(methods, [](const sign_in_method& w) { return w.name == "password"; });
     const page_translator tr(app.pages, reader_of(request));
-    input.current_methods = sign_in_method_checkboxes(
-        tr, methods, here && here->user_id == owner ? here->auth.signed_in_by : std::nullopt);
+    input.current_methods = sign_in_method_checkboxes(tr, methods,
+        current_viewer && current_viewer->user_id == owner ? current_viewer->auth.signed_in_by
+                                                           : std::nullopt);
     co_return input;
 }
 
@@ -350,8 +353,8 @@ async::task<http::response> set_password_by_link(
     if (!done)
         co_return co_await handle_repeated_reset(app, request, session_token, input.next);
     count_sign_in();
-    const auto first = co_await landing_path(app, session_token, input.next);
-    co_return signed_in_response(session_token, first, sign_in_kind::password);
+    const auto landing = co_await landing_path(app, session_token, input.next);
+    co_return signed_in_response(session_token, landing, sign_in_kind::password);
 }
 
 // Shared by the forms for anonymous people: responds with 503 while the database is down or hashing is overloaded.
@@ -413,8 +416,8 @@ std::optional<std::chrono::seconds> request_password_reset(db::transaction& tx, 
     const attempt_keys& keys, const std::string& email, const std::string& token,
     const std::optional<base::uuid>& only_user_id, const std::string& next)
 {
-    const auto s = load_sign_in_state(tx, keys, "");
-    if (const auto wait = lockout_remaining(s.failures, s.now))
+    const auto state = load_sign_in_state(tx, keys, /*email=*/"");
+    if (const auto wait = lockout_remaining(state.failures, state.now))
         return wait;
     record_sign_in_failure(tx, keys); // each email counts as a failed attempt, so nobody can flood a mailbox
     // Same statements for an unknown email.

@@ -33,7 +33,7 @@ struct available_methods
     bool has_password = false;
     std::map<identity_provider, std::string> linked;
     bool by_email = false;
-    bool by_code = false; // the access code, where it opens the account alone
+    bool by_code = false; // the access code, if it is enough to sign in
     nlohmann::json contacts{};
 };
 
@@ -98,18 +98,18 @@ async::task<http::response> render_reauth_page(
     data["bot"] = by_bot ? app.urls.bot_link() + "?start=site" : std::string();
     data["email"] = display_email(viewer.email);
     data["has_password"] = account.has_password;
-    data["mails"] = account.by_email && app.passwords.can_send_email_to(viewer.email);
+    data["can_email_link"] = account.by_email && app.passwords.can_send_email_to(viewer.email);
     data["not_by_telegram"] =
         !telegram_suffices_for_reauth(viewer) && is_telegram_sign_in(viewer.auth.signed_in_by);
     data["error"] = std::move(error);
     data["is_mailed"] = is_mailed;
     if (account.by_code && is_sign_in_method_enabled(app, sign_in_option::code))
         data["by_code"] = std::string("/login?again=1&next=") + resume_path;
-    data["has_way"] = account.has_password || !data["methods"].empty() || by_bot ||
-                      data["mails"].get<bool>() || data.contains("by_code");
-    data["runs_site"] = viewer.has_role(role::admin);
+    data["has_method"] = account.has_password || !data["methods"].empty() || by_bot ||
+                         data["can_email_link"].get<bool>() || data.contains("by_code");
+    data["is_site_admin"] = viewer.has_role(role::admin);
     data["account"] = base::to_string(viewer.user_id);
-    data["to_ask"] = account.contacts;
+    data["access_contacts"] = account.contacts;
     co_return app.pages.render("reauthentication", data, reader_of(viewer), status);
 }
 
@@ -159,33 +159,35 @@ async::task<http::response> complete_provider_reauth(
     co_return signed_in_response(token, resume_path, session.signed_in_by);
 }
 
-// Guesses count by account, so no stranger can use them up. A crash before COMMIT keeps the old session. After a crash
-// between COMMIT and the response, the browser is signed out, and the person signs in.
+// Attempts are counted by user ID, apart from those on the sign-in page, so a stranger cannot exhaust them. A crash
+// before COMMIT keeps the old session. After a crash between COMMIT and the response, the browser is signed out, and
+// the person signs in.
 async::task<http::response> reauth_password_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    auto f = submitted_form(request);
-    const base::secret password(f.text("password"));
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const base::secret password(submitted.text("password"));
+    submitted.reject_unread_fields();
     const auto keys =
         attempt_keys_of(app, request, base::to_string(viewer.user_id), attempt_purpose::own_password);
     std::string hash;
     std::optional<std::chrono::seconds> wait;
     co_await app.db.transact([&](db::transaction& tx) {
-        const auto s = load_sign_in_state(tx, keys, "");
-        wait = lockout_remaining(s.failures, s.now);
+        const auto state = load_sign_in_state(tx, keys, /*email=*/"");
+        wait = lockout_remaining(state.failures, state.now);
         hash = password_hash_of(tx, viewer.user_id).value_or("");
     });
     if (wait)
-        co_return with_retry_after(*wait, co_await render_reauth_page(app, viewer,
-                                              too_many_attempts_message(app, request, *wait), false, 429));
-    const bool fits =
+        co_return with_retry_after(
+            *wait, co_await render_reauth_page(app, viewer, too_many_attempts_message(app, request, *wait),
+                       /*is_mailed=*/false, 429));
+    const bool matches_hash =
         co_await verify_password(app.passwords, password, hash, base::to_string(viewer.user_id));
     const auto token = generate_token();
     auto session = prepare_session(request, token, sign_in_kind::password);
     session.user_id = viewer.user_id;
     const auto by = viewer.as_actor(request);
     const bool is_confirmed = co_await app.db.transact([&](db::transaction& tx) {
-        const bool is_correct = fits && lock_password_if_current(tx, viewer.user_id, hash);
+        const bool is_correct = matches_hash && lock_password_if_current(tx, viewer.user_id, hash);
         if (is_correct)
             start_session(tx, by, session);
         else
@@ -198,7 +200,7 @@ async::task<http::response> reauth_password_form(gateway& app, http::request& re
     }
     log_failed_sign_in(app, request, "password", sign_in_failure::wrong, viewer.email);
     auto wrong = app.pages.text(viewer.language, msg("Incorrect password."));
-    co_return co_await render_reauth_page(app, viewer, std::move(wrong), false, 422);
+    co_return co_await render_reauth_page(app, viewer, std::move(wrong), /*is_mailed=*/false, 422);
 }
 
 // A crash before COMMIT stores nothing, and the person asks again. After COMMIT the timer of any gateway sends the
@@ -213,8 +215,9 @@ async::task<http::response> reauth_email_form(gateway& app, http::request& reque
         return queue_sign_in_link_email(tx, app, keys, viewer.email, token, viewer.user_id);
     });
     if (wait)
-        co_return with_retry_after(*wait, co_await render_reauth_page(app, viewer,
-                                              too_many_attempts_message(app, request, *wait), false, 429));
+        co_return with_retry_after(
+            *wait, co_await render_reauth_page(app, viewer, too_many_attempts_message(app, request, *wait),
+                       /*is_mailed=*/false, 429));
     co_return http::response::redirect("/login/reauthenticate?sent=1");
 }
 

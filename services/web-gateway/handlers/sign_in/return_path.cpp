@@ -55,7 +55,8 @@ std::optional<base::uuid> product_id_from_path(std::string_view path)
     return id.has_value() ? std::optional(*id) : std::nullopt;
 }
 
-// The total. Empty unless it is beyond doubt: a promo code changes it, and of several currencies the buyer chooses one.
+// The total price. Empty if it is not certain: a promo code changes it, and of several currencies the buyer chooses
+// one.
 std::string format_unambiguous_price(
     const offer_on_sale& offer, const std::string& query, const std::string& language)
 {
@@ -96,8 +97,8 @@ std::string with_next_param(const std::string& path, const std::string& next)
 {
     if (next.empty())
         return path;
-    if (path == "/login" &&
-        next.starts_with(self_merge_path)) // else the first account's session would lead on at once
+    // Without again=1, /login would see the first account's session and redirect at once.
+    if (path == "/login" && next.starts_with(self_merge_path))
         return with_next_param("/login?again=1", next);
     return path + (path.find('?') == path.npos ? "?next=" : "&next=") +
            base::percent_encode(safe_redirect_path(next));
@@ -197,11 +198,12 @@ bool needs_receipt_email(const std::string& next)
 http::response sign_in_error_page(const gateway& app, const http::request& request, int status,
     std::string_view sentence, std::string_view method_title, const std::string& next)
 {
-    const auto seen_by = reader_of(request);
+    const auto page_reader = reader_of(request);
     nlohmann::json data;
-    data["sentence"] = app.pages.text(seen_by.language, sentence, {{"method", std::string(method_title)}});
+    data["sentence"] =
+        app.pages.text(page_reader.language, sentence, {{"method", std::string(method_title)}});
     data["sign_in"] = data["here"] = with_next_param("/login", next);
-    auto out = app.pages.render("sign_in_error", data, seen_by, status);
+    auto out = app.pages.render("sign_in_error", data, page_reader, status);
     out.headers.set("Cache-Control", "no-store");
     return out;
 }

@@ -22,10 +22,11 @@ std::string with_next_param(const std::string& path, const std::string& next);
 // What an email appends to "…?token=".
 base::secret token_with_next_param(const std::string& token, const std::string& next);
 
-// Adds `next`, which may be empty, for the attempt with this `state`. The latest other tabs keep theirs.
+// Adds `next`, which may be empty, for the attempt with this `state`. The cookie also keeps the paths of the three most
+// recent other tabs.
 void save_return_path(const http::request& request, http::response& response, const std::string& state,
     const std::string& next);
-// That of the query's `state`; the newest if the query has no `state`. Empty: none.
+// The `next` that was saved for the query's `state`; the newest if the query has no `state`. Empty: none.
 std::string saved_return_path(const http::request& request);
 
 // A sign-in link from the bot or from staff has no `next`. So the sign-in page stores `next` in the cookie if it is a

@@ -27,12 +27,12 @@ async::task<http::response> render_two_factor_settings(
     gateway& app, const visitor& viewer, std::string error, int status = 200)
 {
     const bool is_enabled = viewer.auth.has_factor;
-    second_factor now;
+    second_factor factor;
     co_await app.db.transact([&](db::transaction& tx) {
         if (!is_enabled)
-            now.secret = pending_totp_secret(tx, app.keys, viewer.user_id, generate_totp_secret());
+            factor.secret = pending_totp_secret(tx, app.keys, viewer.user_id, generate_totp_secret());
         else if (auto found = load_second_factor(tx, app.keys, viewer.user_id))
-            now = std::move(*found);
+            factor = std::move(*found);
     });
     const page_translator tr(app.pages, viewer);
     nlohmann::json data;
@@ -40,20 +40,20 @@ async::task<http::response> render_two_factor_settings(
     data["once"] = base::to_string(base::new_uuid());
     data["is_required"] = viewer.has_role(role::admin);
     if (is_enabled) {
-        data["on"]["since"] =
-            tr.text(msg("Enabled on {day}."), {{"day", tr.format_day(now.since.value_or(base::now()))}});
-        data["on"]["codes"] =
-            tr.plural(msg("{n} recovery code left."), msg("{n} recovery codes left."), now.recovery_codes);
+        data["enabled"]["since"] =
+            tr.text(msg("Enabled on {day}."), {{"day", tr.format_day(factor.since.value_or(base::now()))}});
+        data["enabled"]["codes"] =
+            tr.plural(msg("{n} recovery code left."), msg("{n} recovery codes left."), factor.recovery_codes);
     }
     else {
-        const auto drawn = make_totp_qr_code(
-            now.secret, is_placeholder_email(viewer.email) ? tr.seen_by.name.value_or("") : viewer.email);
-        data["offer"]["size"] = drawn.size;
-        data["offer"]["path"] = drawn.path;
-        data["offer"]["says"] = drawn.uri;
-        data["offer"]["secret"] = format_totp_secret(now.secret);
+        const auto qr_code = make_totp_qr_code(factor.secret,
+            is_placeholder_email(viewer.email) ? tr.page_reader.name.value_or("") : viewer.email);
+        data["setup"]["size"] = qr_code.size;
+        data["setup"]["path"] = qr_code.path;
+        data["setup"]["otpauth_uri"] = qr_code.uri;
+        data["setup"]["secret"] = format_totp_secret(factor.secret);
     }
-    co_return app.pages.render("second_factor", data, tr.seen_by, status);
+    co_return app.pages.render("second_factor", data, tr.page_reader, status);
 }
 
 std::vector<std::string> recovery_code_hmacs(
@@ -101,23 +101,23 @@ async::task<http::response> two_factor_settings_page(gateway& app, http::request
     co_return co_await render_two_factor_settings(app, viewer, "");
 }
 
-// One transaction stores the factor, the recovery codes and the encrypted response. A crash before COMMIT
-// keeps the offer. After COMMIT, sending the form again shows the same codes.
+// One transaction stores the factor, the recovery codes and the encrypted response. A crash before COMMIT leaves the
+// setup unconfirmed. After COMMIT, sending the form again shows the same codes.
 async::task<http::response> enable_two_factor_form(
     gateway& app, http::request& request, const visitor& viewer)
 {
     require_fresh_sign_in(viewer, second_factor_settings_path);
-    auto elsewhere = co_await redirect_if_delegated_session(app, viewer, second_factor_settings_path);
-    if (elsewhere)
-        co_return std::move(*elsewhere);
+    auto redirect = co_await redirect_if_delegated_session(app, viewer, second_factor_settings_path);
+    if (redirect)
+        co_return std::move(*redirect);
     auto submitted = submitted_form(request);
-    const auto call = form_idempotency_key(viewer, request, submitted);
+    const auto idempotency = form_idempotency_key(viewer, request, submitted);
     const auto entered = input::strip_digit_separators(submitted.text("code"));
     submitted.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     bool is_correct = true;
     const auto stored = co_await app.db.transact([&](db::transaction& tx) {
-        return run_idempotent(tx, app.keys, call, [&] {
+        return run_idempotent(tx, app.keys, idempotency, [&] {
             const auto offered = load_second_factor(tx, app.keys, viewer.user_id);
             const auto step = offered && !offered->since
                                   ? verify_totp_code(offered->secret, entered, base::now())
@@ -146,14 +146,14 @@ async::task<http::response> regenerate_recovery_codes_form(
     gateway& app, http::request& request, const visitor& viewer)
 {
     require_fresh_sign_in(viewer);
-    auto f = submitted_form(request);
-    const auto call = form_idempotency_key(viewer, request, f);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto idempotency = form_idempotency_key(viewer, request, submitted);
+    submitted.reject_unread_fields();
     if (!viewer.auth.has_factor)
         co_return http::response::redirect(second_factor_settings_path);
     const auto by = viewer.as_actor(request);
     const auto stored = co_await app.db.transact([&](db::transaction& tx) {
-        return run_idempotent(tx, app.keys, call, [&] {
+        return run_idempotent(tx, app.keys, idempotency, [&] {
             queue_security_alert(
                 tx, viewer.user_id, security_change::changed, msg("Recovery codes generated"));
             return issue_recovery_codes(tx, app, by, viewer.user_id);
@@ -167,8 +167,8 @@ async::task<http::response> disable_two_factor_form(
     gateway& app, http::request& request, const visitor& viewer)
 {
     require_fresh_sign_in(viewer);
-    auto f = submitted_form(request);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    submitted.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
         if (remove_second_factor(tx, by, viewer.user_id, "second_factor.disable"))

@@ -1,6 +1,6 @@
 // The second factor: a code from the person's own device, in addition to any sign-in method. Admins must have it, and
 // everybody else may. A person who has it is asked at each sign-in, and every twelve hours in the admin area
-// (domain/sign_in/auth_challenge).
+// (domain/sign_in/step_up_policy.hpp).
 #pragma once
 
 #include "handlers/middleware/api_auth.hpp"

@@ -110,10 +110,10 @@ http::response render_message_page(const gateway& app, const reader& viewer, int
 http::response database_unavailable_page(const gateway& app, const http::request& request)
 {
     request.log.warning("the database is not available");
-    auto away = app.pages.error_page(503, reader_of(request));
-    away.headers.set("Retry-After", "5");
-    away.headers.set("Cache-Control", "no-store");
-    return away;
+    auto unavailable_page = app.pages.error_page(503, reader_of(request));
+    unavailable_page.headers.set("Retry-After", "5");
+    unavailable_page.headers.set("Cache-Control", "no-store");
+    return unavailable_page;
 }
 
 void count_sign_in()

@@ -77,7 +77,7 @@ async::task<http::response> render_login_page(
     if (entered.email.empty() && data["stepik"].contains("has_account"))
         data["email"] = data["stepik"]["has_account"]["email"];
     data["next"] = next;
-    data["next_in_address"] = base::percent_encode(next);
+    data["encoded_next"] = base::percent_encode(next);
     data["error"] = feedback.error;
     data["next_step"] = feedback.next_step;
     data["purpose"] = co_await sign_in_prompt_for(app, request, next);
@@ -103,10 +103,10 @@ async::task<http::response> render_login_page(
     const bool has_others = is_sign_in_method_enabled(app, sign_in_option::code) ||
                             is_sign_in_method_enabled(app, sign_in_option::password) ||
                             !methods.at("others").empty();
-    data["folds"] =
+    data["collapses_other_methods"] =
         has_others && (!methods.at("first").empty() || is_sign_in_method_enabled(app, sign_in_option::email));
     data["has_first"] = !data["first"].empty();
-    data["unfolded"] = !feedback.error.empty() || !feedback.next_step.empty() || came_by_stepik;
+    data["expands_other_methods"] = !feedback.error.empty() || !feedback.next_step.empty() || came_by_stepik;
     data["here"] = with_next_param("/login", next);
     co_return render_login_form(app, request, login_purpose, "login", data, status);
 }
@@ -208,8 +208,8 @@ access_code_attempt sign_in_with_access_code(
         return out;
     }
     const auto user_id = state.user_id.value_or(base::uuid{});
-    const bool fits = verify_access_code(app.keys, user_id, code_attempt.code, state.access_code);
-    if (!fits || is_access_code_superseded(app, state) ||
+    const bool is_correct = verify_access_code(app.keys, user_id, code_attempt.code, state.access_code);
+    if (!is_correct || is_access_code_superseded(app, state) ||
         !lock_access_code_if_current(tx, user_id, state.access_code))
     {
         record_sign_in_failure(tx, code_attempt.keys);
@@ -244,8 +244,8 @@ std::optional<std::chrono::seconds> queue_sign_in_link_email(db::transaction& tx
     const attempt_keys& keys, const std::string& email, const std::string& token,
     const std::optional<base::uuid>& only_user_id)
 {
-    const auto s = load_sign_in_state(tx, keys, "");
-    if (const auto wait = lockout_remaining(s.failures, s.now))
+    const auto state = load_sign_in_state(tx, keys, /*email=*/"");
+    if (const auto wait = lockout_remaining(state.failures, state.now))
         return wait;
     record_sign_in_failure(tx, keys);
     const auto recipient = find_email_recipient(tx, email, only_user_id);
@@ -307,8 +307,8 @@ async::task<http::response> login_page(gateway& app, http::request& request)
         redirect.headers.set("Cache-Control", "no-store");
         co_return redirect;
     }
-    const login_feedback nothing;
-    auto page = co_await render_login_page(app, request, 200, nothing, entered);
+    const login_feedback no_feedback;
+    auto page = co_await render_login_page(app, request, 200, no_feedback, entered);
     save_lesson_return_path(request, page, entered.next);
     co_return page;
 }
@@ -354,8 +354,8 @@ async::task<http::response> login_form(gateway& app, http::request& request)
         }
         if (outcome.result == attempt_outcome::signed_in) {
             count_sign_in();
-            const auto first = co_await landing_path(app, token, entered.next);
-            auto response = signed_in_response(token, permanent_method_path(first), sign_in_kind::code);
+            const auto landing = co_await landing_path(app, token, entered.next);
+            auto response = signed_in_response(token, permanent_method_path(landing), sign_in_kind::code);
             trust_browser_for_account(app, entered.email, outcome.user_id, "code", response);
             co_return response;
         }
@@ -398,9 +398,9 @@ async::task<http::response> logout_form(gateway& app, http::request& request, co
 // ends.
 async::task<http::response> end_session_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    auto f = submitted_form(request);
-    const auto id = validate_uuid(f.text("session"), "session");
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto id = validate_uuid(submitted.text("session"), "session");
+    submitted.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) { return end_session(tx, by, viewer.user_id, id); });
     co_return id == viewer.session_id ? signed_out_response() : http::response::redirect("/profile");

@@ -93,8 +93,8 @@ std::optional<sign_in_link> redeem_sign_in_link(
 // A signed-in user is redirected; nobody is signed in by a used or expired link.
 async::task<http::response> link_expired_page(gateway& app, http::request& request, std::string next)
 {
-    const auto here = co_await find_viewer(app, request);
-    if (here)
+    const auto current_viewer = co_await find_viewer(app, request);
+    if (current_viewer)
         co_return http::response::redirect(
             safe_redirect_path(next.empty() ? pending_resume_path(request) : next));
     log_failed_sign_in(app, request, "link", sign_in_failure::refused);
@@ -130,13 +130,13 @@ async::task<http::response> create_sign_in_link_route(gateway& app, api_call& ca
 {
     body_reader body(call.request);
     const auto id_or_email = body.text("user");
-    const auto make =
+    const auto issue_link =
         body.optional_flag("restore_access").value_or(false) ? issue_recovery_link : issue_bot_sign_in_link;
     call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     const auto token = generate_token();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
-        return make(tx, app, call.by, require_user_by_id_or_email(tx, id_or_email, "user").id, token);
+        return issue_link(tx, app, call.by, require_user_by_id_or_email(tx, id_or_email, "user").id, token);
     });
 }
 
@@ -158,17 +158,17 @@ async::task<http::response> sign_in_link_page(gateway& app, http::request& reque
 {
     const auto token = request.query.get("token").value_or("");
     const auto next = request.query.get("next").value_or("");
-    bool is_good = false;
+    bool is_valid = false;
     try {
         const auto hash = base::sha256(token);
         auto body = [&](db::transaction& tx) { return is_sign_in_link_valid(tx, hash); };
         if (is_well_formed_token(token))
-            is_good = co_await app.db.transact(body);
+            is_valid = co_await app.db.transact(body);
     }
     catch (const base::dependency_down&) {
         co_return database_unavailable_page(app, request);
     }
-    if (!is_good)
+    if (!is_valid)
         co_return co_await link_expired_page(app, request, next);
     nlohmann::json data;
     data["token"] = token;
@@ -196,13 +196,14 @@ async::task<http::response> sign_in_link_form(gateway& app, http::request& reque
         csrf.clear();
     }
     if (!is_well_formed_token(token) || !login_csrf_error(app, request, csrf_purpose, csrf).empty()) {
-        const auto here = co_await find_viewer(app, request); // the button was pressed twice
-        co_return here ? http::response::redirect(safe_redirect_path(next))
-                       : app.pages.error_page(403, reader_of(request));
+        const auto current_viewer = co_await find_viewer(app, request); // the button was pressed twice
+        co_return current_viewer ? http::response::redirect(safe_redirect_path(next))
+                                 : app.pages.error_page(403, reader_of(request));
     }
     try {
         const auto session_token = derive_session_token(app, request, token);
-        const auto session = prepare_session(request, session_token, {}); // the link has the kind
+        const auto session =
+            prepare_session(request, session_token, {}); // redeem_sign_in_link() sets the sign-in kind
         const auto hash = base::sha256(token);
         const auto used = co_await app.db.transact(
             [&](db::transaction& tx) { return redeem_sign_in_link(tx, request, hash, session); });
@@ -212,9 +213,9 @@ async::task<http::response> sign_in_link_form(gateway& app, http::request& reque
         const auto method = used ? std::optional(used->signed_in_by) : std::nullopt;
         if (is_signed_in) {
             const auto wanted = link_return_path(request, next);
-            const auto first = co_await landing_path(app, session_token, wanted);
+            const auto landing = co_await landing_path(app, session_token, wanted);
             co_return signed_in_response(session_token,
-                method == sign_in_kind::staff_link ? permanent_method_path(first) : first, method);
+                method == sign_in_kind::staff_link ? permanent_method_path(landing) : landing, method);
         }
     }
     catch (const base::dependency_down&) {
@@ -261,8 +262,8 @@ async::task<http::response> handle_widget_callback(gateway& app, http::request& 
         out.headers.set("Cache-Control", "no-store");
         co_return out;
     }
-    const auto here = co_await find_viewer(app, request);
-    if (here)
+    const auto current_viewer = co_await find_viewer(app, request);
+    if (current_viewer)
         co_return http::response::redirect(std::string(default_redirect_path));
     log_failed_sign_in(app, request, "telegram", user ? sign_in_failure::refused : sign_in_failure::unknown,
         "telegram/" + std::to_string(login.telegram_id));

@@ -28,23 +28,25 @@ async::task<http::response> render_sign_out_page(
     });
     const page_translator tr(app.pages, viewer);
     nlohmann::json data;
-    data["held"] = sign_in_method_checkboxes(tr, methods, viewer.auth.signed_in_by);
+    data["current_methods"] = sign_in_method_checkboxes(tr, methods, viewer.auth.signed_in_by);
     data["error"] = std::move(error);
     data["sessions"] = tr.plural(msg("You will be signed out on {n} device, including this one."),
         msg("You will be signed out on {n} devices, including this one, and in Telegram."),
         static_cast<std::int64_t>(sessions));
-    co_return app.pages.render("sign_out_everywhere", data, tr.seen_by, status);
+    co_return app.pages.render("sign_out_everywhere", data, tr.page_reader, status);
 }
 
 // Prevents a lock-out: if no other method is kept, it keeps the method that the person has just signed in
 // with. False: the person came by a link, and nothing would open the account any more.
 bool ensure_one_method_kept(const std::vector<sign_in_method>& methods, std::set<std::string>& kept_methods,
-    const visitor& viewer, bool mails)
+    const visitor& viewer, bool can_sign_in_by_mail)
 {
-    const auto opens = [](const sign_in_method& w) { return !w.is_api_key(); };
-    const auto is_kept = [&](const sign_in_method& w) { return opens(w) && kept_methods.contains(w.name); };
-    const bool had_method = std::any_of(methods.begin(), methods.end(), opens);
-    if (!had_method || (mails && !is_placeholder_email(viewer.email)) ||
+    const auto signs_in = [](const sign_in_method& w) { return !w.is_api_key(); };
+    const auto is_kept = [&](const sign_in_method& w) {
+        return signs_in(w) && kept_methods.contains(w.name);
+    };
+    const bool had_method = std::any_of(methods.begin(), methods.end(), signs_in);
+    if (!had_method || (can_sign_in_by_mail && !is_placeholder_email(viewer.email)) ||
         std::any_of(methods.begin(), methods.end(), is_kept))
         return true;
     kept_methods.emplace(sign_in_method_name(viewer.auth.signed_in_by));
@@ -96,15 +98,16 @@ async::task<http::response> sign_out_everywhere_page(gateway& app, http::request
 async::task<http::response> end_all_sessions_form(gateway& app, http::request& request, const visitor& viewer)
 {
     require_fresh_sign_in(viewer);
-    auto f = submitted_form(request);
-    const auto params = parse_kept_methods(f);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto selected_methods = parse_kept_methods(submitted);
+    submitted.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const bool succeeded = co_await app.db.transact([&](db::transaction& tx) {
-        auto kept = params;
-        const bool mails = app.passwords.can_send_email() &&
-                           find_email_recipient(tx, viewer.email, viewer.user_id).can_sign_in;
-        if (!ensure_one_method_kept(list_sign_in_methods(tx, viewer.user_id), kept, viewer, mails))
+        auto kept = selected_methods;
+        const bool can_sign_in_by_mail = app.passwords.can_send_email() &&
+                                         find_email_recipient(tx, viewer.email, viewer.user_id).can_sign_in;
+        if (!ensure_one_method_kept(
+                list_sign_in_methods(tx, viewer.user_id), kept, viewer, can_sign_in_by_mail))
             return false;
         remove_methods_except(tx, by, viewer.user_id, kept);
         end_all_sessions(tx, by, viewer.user_id);

@@ -50,8 +50,8 @@ async::task<http::response> complete_stepik_sign_in(gateway& app, http::request&
     options.needs_no_course = creates_new_account || allows_self_sign_up(next);
     options.confirm_first = !is_new && is_returning_browser(request);
     const auto match_status = co_await app.db.transact([&](db::transaction& tx) {
-        visitor signing;
-        actor by = signing.as_actor(request);
+        visitor signing_in;
+        actor by = signing_in.as_actor(request);
         by.principal = "sign-in/stepik";
         const auto match = find_or_create_by_stepik(tx, app.keys, by, profile, options);
         if (match.status == stepik_match_status::has_account ||
@@ -59,18 +59,18 @@ async::task<http::response> complete_stepik_sign_in(gateway& app, http::request&
             save_stepik_proof(tx, base::sha256(cookie), {profile, next});
         if (match.status != stepik_match_status::can_sign_in)
             return match.status;
-        signing.user_id = match.user_id;
-        auto begun = session;
-        begun.user_id = match.user_id;
-        start_session(tx, signing.as_actor(request), begun);
+        signing_in.user_id = match.user_id;
+        auto user_session = session;
+        user_session.user_id = match.user_id;
+        start_session(tx, signing_in.as_actor(request), user_session);
         return match.status;
     });
     if (match_status == stepik_match_status::would_be_new)
         co_return existing_account_prompt(app, request, identity_provider::stepik, next);
     if (match_status == stepik_match_status::can_sign_in) {
         count_sign_in();
-        const auto first = co_await landing_path(app, token, next);
-        co_return signed_in_response(token, first, sign_in_kind::stepik);
+        const auto landing = co_await landing_path(app, token, next);
+        co_return signed_in_response(token, landing, sign_in_kind::stepik);
     }
     if (match_status == stepik_match_status::not_enrolled && !profile.unchecked_courses.empty())
         co_return sign_in_error_page(
@@ -105,7 +105,7 @@ async::task<http::response> handle_stepik_sign_in(
         profile = co_await app.user_limits.yield_share_during(
             request, app.providers.stepik->load_account_details(std::move(stepik_user), std::move(courses)));
     co_return co_await complete_stepik_sign_in(
-        app, request, std::move(profile), std::move(next), false, is_new);
+        app, request, std::move(profile), std::move(next), /*creates_new_account=*/false, is_new);
 }
 
 async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& app, const http::request& request)
@@ -114,30 +114,32 @@ async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& app, const http
     if (!hash)
         co_return nlohmann::json();
     std::optional<stepik_proof> proof;
-    stepik_account_match now;
-    bool may_begin = false;
+    stepik_account_match match;
+    bool may_create_account = false;
     std::map<identity_provider, std::string> methods;
     try {
         co_await app.db.transact([&](db::transaction& tx) {
             proof = find_stepik_proof(tx, *hash);
             if (!proof)
                 return;
-            now = match_account_by_stepik(tx, proof->account);
-            may_begin = !proof->account.courses.empty() || is_enrolled_in_any_course(tx, proof->account.id);
-            if (now.status == stepik_match_status::has_account && now.is_owner)
-                methods = list_verified_identities(tx, now.user_id);
+            match = match_account_by_stepik(tx, proof->account);
+            may_create_account =
+                !proof->account.courses.empty() || is_enrolled_in_any_course(tx, proof->account.id);
+            if (match.status == stepik_match_status::has_account && match.is_owner)
+                methods = list_verified_identities(tx, match.user_id);
         });
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");
     }
-    if (!proof || now.status == stepik_match_status::can_sign_in)
+    if (!proof || match.status == stepik_match_status::can_sign_in)
         co_return nlohmann::json(); // enrolled by now: the button signs them in
     nlohmann::json out;
     out["who"] = proof->account.display_name();
-    if (now.status == stepik_match_status::has_account) {
-        out["has_account"]["email"] = now.email;
-        out["has_account"]["may_begin"] = may_begin; // only if a course here lists the person
+    if (match.status == stepik_match_status::has_account) {
+        out["has_account"]["email"] = match.email;
+        out["has_account"]["may_create_account"] =
+            may_create_account; // only if a course here lists the person
         out["has_account"]["has_other_stepik"] = methods.erase(identity_provider::stepik) > 0;
         for (const auto provider : enabled_providers(app))
             if (methods.contains(provider)) {
@@ -177,8 +179,8 @@ async::task<http::response> create_stepik_account_form(gateway& app, http::reque
             co_return http::response::redirect(with_next_param("/login", saved_return_path(request)));
         if (wants_to_buy)
             proof->next = slices::find_page_by_role(slices::page_role::shop).path;
-        co_return co_await complete_stepik_sign_in(
-            app, request, std::move(proof->account), std::move(proof->next), true, true);
+        co_return co_await complete_stepik_sign_in(app, request, std::move(proof->account),
+            std::move(proof->next), /*creates_new_account=*/true, /*is_new=*/true);
     }
     catch (const base::dependency_down&) {
     }

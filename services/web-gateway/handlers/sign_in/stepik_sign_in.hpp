@@ -20,7 +20,7 @@ async::task<http::response> handle_stepik_sign_in(
     gateway& app, http::request& request, stepik_visitor stepik_user, std::string next, bool is_new);
 
 // What the sign-in page tells the person whom Stepik has verified in this browser: {"who", "has_account" {"email",
-// "may_begin", "way", "method_url"}, "not_listed" {"site"}}. Null: there is no such person.
+// "may_create_account", "method", "method_url"}, "not_listed" {"site"}}. Null: there is no such person.
 async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& app, const http::request& request);
 
 // Public, POST /login/stepik/account: creates a new account if the existing one is not the person's, or the person

@@ -45,8 +45,6 @@ constexpr std::size_t link_code_digits = 8; // at 50 guesses an hour, trying all
 constexpr std::size_t max_username_length = 64;
 constexpr std::chrono::minutes own_link_ttl{30};
 
-// ---- What both sides have in common ----
-
 identity identity_of(const telegram_account& telegram)
 {
     identity out;
@@ -75,7 +73,7 @@ struct link_credentials
     std::optional<std::string> token{};
     std::optional<std::string> phone{};
     std::optional<std::string> code{};
-    std::optional<base::uuid> question{}; // to which the person has said yes
+    std::optional<base::uuid> question{}; // the ID of the confirmation request that the person has accepted
     bool needs_confirmation = false;      // a token or phone links nothing yet: the person is asked first
 };
 
@@ -116,13 +114,13 @@ nlohmann::json link_result_json(db::transaction& tx, const base::uuid& user_id, 
     return out;
 }
 
-// For a proof that is no longer valid. If a Telegram account brings it that is already linked, that person has
-// most often used the proof before.
+// For a proof that is no longer valid. If the Telegram account is linked already, the person has most likely just used
+// the proof, so this reports success.
 stored_response already_linked_or_error(
     db::transaction& tx, const telegram_account& telegram, const char* field, std::string message)
 {
     if (const auto owner_id = find_permanent_telegram_user(tx, telegram.id))
-        return json_response(200, link_result_json(tx, *owner_id, false));
+        return json_response(200, link_result_json(tx, *owner_id, /*is_new=*/false));
     throw verification_failed_error(field, std::move(message));
 }
 
@@ -168,7 +166,7 @@ stored_response request_link_confirmation(db::transaction& tx, const telegram_ac
     return json_response(202, out);
 }
 
-// Unlike an exception, it lets the transaction commit.
+// An error response that, unlike an exception, lets the transaction commit.
 stored_response committed_error(
     int status, std::string_view code, const std::string& message, const char* field)
 {
@@ -201,7 +199,7 @@ stored_response link_by_return_link(db::transaction& tx, const api_call& call,
     }
     link_telegram_account(tx, call, link.user_id, telegram, {.session_id = link.session_id});
     adopt_chat_language(tx, link.user_id, telegram);
-    auto out = link_result_json(tx, link.user_id, true);
+    auto out = link_result_json(tx, link.user_id, /*is_new=*/true);
     if (link.lesson_id)
         out["lesson_id"] = *link.lesson_id;
     return json_response(200, out);
@@ -211,7 +209,8 @@ stored_response link_by_token(db::transaction& tx, const api_call& call, const t
     const std::string& token_hash, const link_credentials& credentials)
 {
     const auto invitation = find_telegram_invitation(tx, token_hash);
-    if (!invitation && credentials.question) // "already linked" would pass for the merge that was confirmed
+    // After a confirmation, "already linked" would wrongly suggest that the merge was done.
+    if (!invitation && credentials.question)
         throw verification_failed_error("token", "This link has already been used or has expired.");
     if (!invitation)
         return already_linked_or_error(
@@ -263,7 +262,7 @@ stored_response link_by_phone(db::transaction& tx, const api_call& call, const t
             merge_unclaimed_account(tx, account_owner_actor(call, target), target, id);
     link_telegram_account(tx, call, target, telegram, {});
     adopt_chat_language(tx, target, telegram);
-    return json_response(200, link_result_json(tx, target, true));
+    return json_response(200, link_result_json(tx, target, /*is_new=*/true));
 }
 
 stored_response link_by_credentials(db::transaction& tx, const gateway& app, const api_call& call,
@@ -279,8 +278,9 @@ stored_response link_by_credentials(db::transaction& tx, const gateway& app, con
         if (!asked)
             return already_linked_or_error(tx, telegram, "question",
                 "This confirmation request has already been answered or has expired.");
-        return asked->token_hash ? link_by_token(tx, call, telegram, *asked->token_hash, credentials)
-                                 : link_by_phone(tx, call, telegram, asked->user_ids, false);
+        return asked->token_hash
+                   ? link_by_token(tx, call, telegram, *asked->token_hash, credentials)
+                   : link_by_phone(tx, call, telegram, asked->user_ids, /*needs_confirmation=*/false);
     }
     const auto tried = verify_telegram_code(tx, telegram.id, code_hmac(app, telegram.id, *credentials.code));
     if (tried.email)
@@ -288,7 +288,7 @@ stored_response link_by_credentials(db::transaction& tx, const gateway& app, con
     if (!tried.is_pending)
         return already_linked_or_error(tx, telegram, "code",
             "No active verification code for this account: it expired or had too many failed attempts.");
-    // The attempt counts.
+    // Commit, so that the failed attempt is counted.
     return committed_error(409, slug::wrong_code, "Incorrect verification code.", "code");
 }
 
@@ -314,13 +314,14 @@ stored_response send_verification_email(db::transaction& tx, const gateway& app,
     const std::string& email, const std::string& language, std::optional<std::chrono::seconds>& wait)
 {
     const auto limits = make_email_limit_keys(app, email, telegram_id);
-    const auto state = load_sign_in_state(tx, limits.mailbox, "");
-    const auto by = load_sign_in_state(tx, limits.requester, "");
-    wait = std::max(lockout_remaining(state.failures, state.now), lockout_remaining(by.failures, by.now));
+    const auto state = load_sign_in_state(tx, limits.mailbox, /*email=*/"");
+    const auto requester_state = load_sign_in_state(tx, limits.requester, /*email=*/"");
+    wait = std::max(lockout_remaining(state.failures, state.now),
+        lockout_remaining(requester_state.failures, requester_state.now));
     if (wait) {
-        const auto no = http::response::error(429, std::string(slug::too_many_requests),
+        const auto refusal = http::response::error(429, std::string(slug::too_many_requests),
             "Too many emails requested by this Telegram account or for this email address.");
-        return stored_response{no.status, no.body};
+        return stored_response{refusal.status, refusal.body};
     }
     record_sign_in_failure(tx, limits.mailbox);
     record_sign_in_failure(tx, limits.requester);
@@ -362,7 +363,7 @@ async::task<http::response> link_telegram_route(gateway& app, api_call& call)
     auto work = [&](db::transaction& tx) {
         return link_by_credentials(tx, app, call, credentials, telegram);
     };
-    const auto failed = [&] {
+    const auto log_failure = [&] {
         log_failed_sign_in(app, call.request,
             credentials.code    ? "telegram_code"
             : credentials.phone ? "phone"
@@ -372,11 +373,11 @@ async::task<http::response> link_telegram_route(gateway& app, api_call& call)
     try {
         auto out = co_await write_idempotently(app, call, work);
         if (out.status >= 400)
-            failed();
+            log_failure();
         co_return out;
     }
     catch (const request_error&) {
-        failed();
+        log_failure();
         throw;
     }
 }

@@ -83,11 +83,11 @@ std::optional<std::int64_t> verify_totp_code(
         return std::nullopt;
     const auto& key = secret.expose();
     const auto seconds = std::chrono::system_clock::to_time_t(now);
-    int away = 0;
-    if (oath_totp_validate2(
-            key.data(), key.size(), seconds, step_seconds, 0, allowed_step_drift, &away, digits.c_str()) < 0)
+    int step_offset = 0;
+    if (oath_totp_validate2(key.data(), key.size(), seconds, step_seconds, 0, allowed_step_drift,
+            &step_offset, digits.c_str()) < 0)
         return std::nullopt;
-    return std::optional<std::int64_t>(seconds / step_seconds + away);
+    return std::optional<std::int64_t>(seconds / step_seconds + step_offset);
 }
 
 std::vector<std::string> generate_recovery_codes()

@@ -25,9 +25,9 @@ namespace {
 // not rely on Telegram alone.
 void require_auth_for_bot_unlock(const visitor& viewer)
 {
-    if (viewer.auth.has_factor || viewer.has_role(role::admin) || viewer.roles.empty())
+    if (viewer.auth.has_factor || viewer.has_role(role::admin))
         require_fresh_second_factor(viewer);
-    else if (const auto challenge = challenge_for_admin_area(viewer.auth, false);
+    else if (const auto challenge = challenge_for_admin_area(viewer.auth, /*is_admin=*/false);
         challenge != auth_challenge::none)
         throw reauth_required(challenge);
 }
@@ -67,7 +67,7 @@ second_factor_attempt attempt_second_factor(db::transaction& tx, const gateway& 
     const actor& by, const attempt_keys& keys, const std::string& entered)
 {
     second_factor_attempt out;
-    const auto state = load_sign_in_state(tx, keys, "");
+    const auto state = load_sign_in_state(tx, keys, /*email=*/"");
     out.is_valid = just_passed_second_factor(tx, viewer.session_id); // the form was sent twice
     if (out.is_valid)
         return out;
@@ -103,9 +103,9 @@ async::task<http::response> two_factor_challenge_page(gateway& app, http::reques
 async::task<http::response> two_factor_challenge_form(
     gateway& app, http::request& request, const visitor& viewer)
 {
-    auto f = submitted_form(request);
-    const auto entered = f.text("code");
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    const auto entered = submitted.text("code");
+    submitted.reject_unread_fields();
     const auto keys =
         attempt_keys_of(app, request, base::to_string(viewer.user_id), attempt_purpose::second_factor);
     const auto by = viewer.as_actor(request);
@@ -141,8 +141,8 @@ async::task<http::response> unlock_bot_commands_form(
     gateway& app, http::request& request, const visitor& viewer)
 {
     require_auth_for_bot_unlock(viewer);
-    auto f = submitted_form(request);
-    f.reject_unread_fields();
+    auto submitted = submitted_form(request);
+    submitted.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) { unlock_bot_staff_commands(tx, by, viewer.user_id); });
     nlohmann::json data;

@@ -1,5 +1,5 @@
-// GET /dashboard/updates, GET /v1/me/stream: notifies an open page, or a program, that something about its user
-// has changed.
+// GET /dashboard/updates, GET /v1/me/stream: notifies an open page, or an API client, that something about its user has
+// changed.
 //
 // A reconnecting page sends its age (?age=), and reloads only if the event log has changed since. An API
 // key's stream ends after ten minutes.

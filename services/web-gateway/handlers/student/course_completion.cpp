@@ -28,7 +28,7 @@ struct finished_course
 
 // The videos that are left to watch, then the student's other courses, then the shop.
 nlohmann::json next_step_links(
-    const page_translator& tr, const dashboard_view& all, const course_view& finished)
+    const page_translator& tr, const dashboard_view& dashboard, const course_view& finished)
 {
     auto out = nlohmann::json::array();
     std::int64_t unwatched = 0;
@@ -40,7 +40,7 @@ nlohmann::json next_step_links(
         out.push_back({{"path", finished.card->lesson.path}, {"label", finished.card->lesson.title},
             {"about",
                 tr.plural(msg("{n} video left to watch"), msg("{n} videos left to watch"), unwatched)}});
-    for (const auto& course : all.courses)
+    for (const auto& course : dashboard.courses)
         if (!course.progress.is_complete())
             out.push_back({{"path", "/dashboard?course=" + std::to_string(course.course_id)},
                 {"label", course.title}, {"about", course.progress.label}});
@@ -54,14 +54,14 @@ nlohmann::json next_step_links(
 nlohmann::json completion_json(const gateway& app, const visitor& viewer, const finished_course& found)
 {
     const page_translator tr(app.pages, viewer);
-    const auto all = make_dashboard_view(tr, found.view, {});
-    const auto& view = *std::ranges::find(all.courses, found.course_id, &course_view::course_id);
+    const auto dashboard = make_dashboard_view(tr, found.view, {});
+    const auto& view = *std::ranges::find(dashboard.courses, found.course_id, &course_view::course_id);
     nlohmann::json out{{"course_id", view.course_id}, {"course_title", view.title},
         {"is_finished", view.progress.is_complete()}, {"progress", view.progress.label}};
     if (!view.progress.is_complete())
         return out;
-    const auto blank = viewer.first_name.empty() || viewer.last_name.empty() ? "" : " ";
-    out["student"] = viewer.first_name + blank + viewer.last_name;
+    const auto separator = viewer.first_name.empty() || viewer.last_name.empty() ? "" : " ";
+    out["student"] = viewer.first_name + separator + viewer.last_name;
     out["lessons"] =
         view.progress.counts_videos
             ? tr.plural(msg("{n} lesson watched"), msg("{n} lessons watched"), view.progress.passed)
@@ -70,16 +70,16 @@ nlohmann::json completion_json(const gateway& app, const visitor& viewer, const 
         const auto day = tr.format_day(found.last->at);
         out["date"] = found.last->is_upper_bound ? tr.text(msg("Completed on {date}"), {{"date", day}}) : day;
     }
-    // The link leads to a public page. This page has a name on it, and stays the student's own.
+    // The shared link leads to a public page, because this page shows the student's name and is private.
     const auto link = app.urls.site + found.link.path;
     out["publish_path"] = found.link.publish_path;
-    const auto news = tr.text(msg("I completed the course “{course}”!"), {{"course", view.title}});
-    out["shared"] = news + " " + link;
+    const auto announcement = tr.text(msg("I completed the course “{course}”!"), {{"course", view.title}});
+    out["share_text"] = announcement + " " + link;
     out["share_link"] = app.urls.telegram_links + "/share/url?url=" + base::percent_encode(link) +
-                        "&text=" + base::percent_encode(news);
+                        "&text=" + base::percent_encode(announcement);
     if (const auto& c = view.certificate)
         out["certificate"] = {{"sentence", c->sentence}, {"action", c->action}, {"path", c->path}};
-    out["next_actions"] = next_step_links(tr, all, view);
+    out["next_actions"] = next_step_links(tr, dashboard, view);
     return out;
 }
 
@@ -89,10 +89,10 @@ async::task<nlohmann::json> load_completion_data(gateway& app, http::request& re
     const auto found = co_await app.db.snapshot([&](db::transaction& tx) {
         finished_course out;
         out.view = read_student_snapshot(tx, viewer.user_id);
-        const auto& all = out.view.courses;
+        const auto& dashboard = out.view.courses;
         const auto stored =
-            std::ranges::find_if(all, [&](const auto& c) { return c.course.id == course_id; });
-        if (stored == all.end())
+            std::ranges::find_if(dashboard, [&](const auto& c) { return c.course.id == course_id; });
+        if (stored == dashboard.end())
             throw request_error(error_kind::not_found, slug::course_not_found,
                 "You do not have access to this course.", "course_id");
         out.course_id = course_id;

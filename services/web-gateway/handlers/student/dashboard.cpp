@@ -125,18 +125,18 @@ dashboard_view with_staff_hint(const gateway& app, const visitor& viewer, dashbo
 
 } // namespace
 
-async::task<dashboard_view> load_dashboard(gateway& app, const base::uuid& user_id, const reader& seen_by)
+async::task<dashboard_view> load_dashboard(gateway& app, const base::uuid& user_id, const reader& page_reader)
 {
     const auto view = co_await app.students.course_reads.load(user_id);
     co_return make_dashboard_view(
-        localizer(app.pages.translations(), seen_by, view.now), view, app.urls.link_stepik_url());
+        localizer(app.pages.translations(), page_reader, view.now), view, app.urls.link_stepik_url());
 }
 
 async::task<dashboard_view> load_home(gateway& app, const http::request& request, const visitor& viewer)
 {
     auto view = co_await app.students.home_reads.load(viewer.user_id);
-    const auto seen_by = reader_of(viewer);
-    const localizer tr(app.pages.translations(), seen_by, view.now);
+    const auto page_reader = reader_of(viewer);
+    const localizer tr(app.pages.translations(), page_reader, view.now);
     auto out = make_dashboard_view(tr, view, app.urls.link_stepik_url());
     select_course(out, course_id_of(request));
     arrange_home(tr, std::move(view.home_items), out);
@@ -150,26 +150,26 @@ async::task<http::response> me_page(gateway&, http::request&, const visitor&)
 
 async::task<http::response> dashboard_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto seen_by = reader_of(viewer);
+    const auto page_reader = reader_of(viewer);
     const auto dashboard = with_staff_hint(app, viewer, co_await load_home(app, request, viewer));
-    co_return gzip_if_accepted(request, render_courses(app.pages, dashboard, seen_by));
+    co_return gzip_if_accepted(request, render_courses(app.pages, dashboard, page_reader));
 }
 
 async::task<http::response> courses_fragment(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto seen_by = reader_of(viewer);
+    const auto page_reader = reader_of(viewer);
     const auto dashboard = with_staff_hint(app, viewer, co_await load_home(app, request, viewer));
-    auto part = http::response::html(200, courses_html(app.pages, "courses", dashboard, seen_by));
+    auto part = http::response::html(200, courses_html(app.pages, "courses", dashboard, page_reader));
     co_return gzip_if_accepted(request, with_etag(request, std::move(part)));
 }
 
 async::task<http::response> own_dashboard_route(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader(request).reject_unread_fields();
-    const auto seen_by = reader_of(viewer);
+    const auto page_reader = reader_of(viewer);
     const auto dashboard =
-        with_staff_hint(app, viewer, co_await load_dashboard(app, viewer.user_id, seen_by));
-    auto text = dashboard_json(dashboard, seen_by.language);
+        with_staff_hint(app, viewer, co_await load_dashboard(app, viewer.user_id, page_reader));
+    auto text = dashboard_json(dashboard, page_reader.language);
     co_return http::response::text(200, std::move(text), "application/json; charset=utf-8");
 }
 

@@ -18,8 +18,9 @@ async::task<http::response> courses_fragment(gateway& app, http::request& reques
 // GET /v1/me/dashboard: the courses in JSON, with an ETag.
 async::task<http::response> own_dashboard_route(gateway& app, http::request& request, const visitor& viewer);
 // What these routes show of a student's courses, for use in another layout or for a different reader.
-async::task<dashboard_view> load_dashboard(gateway& app, const base::uuid& user_id, const reader& seen_by);
-// The same with "now and next". It names what other authors have sold, so it is only for the student.
+async::task<dashboard_view> load_dashboard(
+    gateway& app, const base::uuid& user_id, const reader& page_reader);
+// Also loads the "Now and next" section. That names purchases from any author, so staff must not see it.
 async::task<dashboard_view> load_home(gateway& app, const http::request& request, const visitor& viewer);
 // GET /me
 async::task<http::response> me_page(gateway& app, http::request& request, const visitor& viewer);

@@ -94,7 +94,7 @@ public:
             return view_.state == courses::display_state::open;
         if (name == "unfolded")
             return view_.expanded;
-        if (name == "says_more")
+        if (name == "has_extra_message")
             return view_.has_extra_message;
         if (name == "part")
             return std::int64_t{view_.video.part};
@@ -134,7 +134,7 @@ public:
 
     value find(std::string_view name) const override
     {
-        if (name == "words")
+        if (name == "card_label")
             return std::string_view(view_.label);
         const auto& video = view_.lesson.video;
         if (name == "part_title")
@@ -217,9 +217,10 @@ public:
         if (name == "cover")
             return std::string_view(view_.cover);
         if (name == "card" && card_ &&
-            view_.next.type != courses::next_action::kind::closed) // `lapse` says that
+            view_.next.type !=
+                courses::next_action::kind::closed) // else `lapse` explains why the course is closed
             return &*card_;
-        if (name == "lapse") // never missing, or the switcher would repeat the selected course's
+        if (name == "lapse") // always set, or Mustache would fall back to the selected course's value
             return view_.lapse ? std::string_view(view_.lapse->sentence) : std::string_view();
         if (name == "lapse_action" && view_.lapse)
             return std::string_view(view_.lapse->action);
@@ -239,7 +240,7 @@ public:
             return std::string_view(view_.stepik_action);
         if (name == "stepik_link")
             return std::string_view(view_.stepik_link);
-        if (name == "fresh")
+        if (name == "last_synced_text")
             return std::string_view(view_.last_synced_text);
         if (name == "can_refresh_progress")
             return view_.can_refresh_progress;
@@ -310,7 +311,7 @@ public:
             return all_.may_miss_courses && !viewed_student_;
         if (name == "can_find_courses")
             return all_.can_find_courses && !viewed_student_;
-        if (name == "nothing")
+        if (name == "is_empty")
             return all_.courses.empty() && all_.now.empty();
         if (name == "has_now")
             return !all_.now.empty();
@@ -353,16 +354,16 @@ std::string lesson_path(const viewed_student& student, std::int64_t course_id, s
     return student.path + "/view-as/" + std::to_string(course_id) + "/" + std::to_string(lesson_id);
 }
 
-http::response render_courses(const pages& renderer, const dashboard_view& dashboard, const reader& seen_by,
-    const viewed_student* student)
+http::response render_courses(const pages& renderer, const dashboard_view& dashboard,
+    const reader& page_reader, const viewed_student* student)
 {
-    return renderer.render_from("dashboard", page_fields(dashboard, student), seen_by);
+    return renderer.render_from("dashboard", page_fields(dashboard, student), page_reader);
 }
 
 std::string courses_html(
-    const pages& renderer, std::string_view part, const dashboard_view& dashboard, const reader& seen_by)
+    const pages& renderer, std::string_view part, const dashboard_view& dashboard, const reader& page_reader)
 {
-    return renderer.render_partial_from(part, page_fields(dashboard), seen_by);
+    return renderer.render_partial_from(part, page_fields(dashboard), page_reader);
 }
 
 } // namespace coursegate::web_gateway

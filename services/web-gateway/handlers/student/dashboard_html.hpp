@@ -23,11 +23,11 @@ struct viewed_student
 // The path of a lesson as that student sees it.
 std::string lesson_path(const viewed_student& student, std::int64_t course_id, std::int64_t lesson_id);
 
-http::response render_courses(const pages& renderer, const dashboard_view& dashboard, const reader& seen_by,
-    const viewed_student* student = nullptr);
+http::response render_courses(const pages& renderer, const dashboard_view& dashboard,
+    const reader& page_reader, const viewed_student* student = nullptr);
 
 // templates/<part>.part.html: "courses", or "app_courses" for the Mini App.
 std::string courses_html(
-    const pages& renderer, std::string_view part, const dashboard_view& dashboard, const reader& seen_by);
+    const pages& renderer, std::string_view part, const dashboard_view& dashboard, const reader& page_reader);
 
 } // namespace coursegate::web_gateway

@@ -16,13 +16,13 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// 0, which names nothing, if the path has no number there.
+// Returns 0 if the path parameter is not a number. No row has that ID, so the request ends in a 404.
 std::int64_t path_id_or_zero(const http::request& request, const char* name)
 {
     const auto& text = request.path_parameters.at(name);
     std::int64_t out = 0;
-    const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), out);
-    return failed == std::errc() && end == text.data() + text.size() ? out : 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), out);
+    return error == std::errc() && end == text.data() + text.size() ? out : 0;
 }
 
 std::vector<free_video> requested_free_videos(db::transaction& tx, const http::request& request)
@@ -46,12 +46,12 @@ std::string full_course_link(const free_video& video, const http::request& reque
 async::task<http::response> free_lesson_page(gateway& app, http::request& request)
 {
     const auto viewer = co_await find_viewer(app, request);
-    const auto seen_by = viewer ? reader_of(*viewer) : reader_of(request);
+    const auto page_reader = viewer ? reader_of(*viewer) : reader_of(request);
     const auto videos =
         co_await app.db.read_once([&](db::transaction& tx) { return requested_free_videos(tx, request); });
     if (videos.empty())
-        co_return app.pages.error_page(404, seen_by);
-    const page_translator tr(app.pages, seen_by);
+        co_return app.pages.error_page(404, page_reader);
+    const page_translator tr(app.pages, page_reader);
     nlohmann::json data;
     data["course_title"] = videos.front().course_title;
     data["lesson_title"] = videos.front().lesson_title;
@@ -68,7 +68,7 @@ async::task<http::response> free_lesson_page(gateway& app, http::request& reques
         frame["autoplay"] = &video == &videos.front();
         data["parts"].push_back({{"part_title", title}, {"frame", frame}});
     }
-    auto out = app.pages.render("free_lesson", data, seen_by);
+    auto out = app.pages.render("free_lesson", data, page_reader);
     app.urls.allow_player(out);
     co_return out;
 }

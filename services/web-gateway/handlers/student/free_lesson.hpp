@@ -1,5 +1,6 @@
-// A lesson that plays for anybody, with the day's code of the buyer "visitors". That code unlocks this lesson's videos
-// only. Both routes answer 404 unless the lesson plays for anonymous visitors now.
+// The public page of a free lesson. Its player uses the access code of one Boomstream buyer that all visitors share,
+// and that changes daily. That code unlocks this lesson's videos only. Both routes answer 404 unless the lesson plays
+// for anonymous visitors now.
 #pragma once
 
 #include "handlers/middleware/page_auth.hpp"

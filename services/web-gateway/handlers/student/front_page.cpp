@@ -67,13 +67,15 @@ nlohmann::json course_cover_json(
 std::set<std::int64_t> own_course_ids(db::transaction& tx, const std::optional<visitor>& viewer)
 {
     std::set<std::int64_t> out;
-    if (const auto facts = viewer ? courses::load_student_facts(tx, viewer->user_id, false) : std::nullopt)
+    if (const auto facts = viewer
+                               ? courses::load_student_facts(tx, viewer->user_id, /*without_snapshot=*/false)
+                               : std::nullopt)
         for (const auto& own : facts->courses)
             out.insert(own.course.id);
     return out;
 }
 
-// `storefront_html` is the shop's HTML, in which the card of a whole course has its ID.
+// Whether the shop's HTML already shows the course. There, the card of a course has the attribute data-course.
 bool is_in_storefront(const public_course& course, std::string_view storefront_html)
 {
     return (!storefront_html.empty() && course.is_for_buyers) ||
@@ -85,8 +87,8 @@ bool is_in_storefront(const public_course& course, std::string_view storefront_h
 async::task<nlohmann::json> front_page_data(gateway& app, const http::request& request,
     const std::optional<visitor>& viewer, std::string_view storefront_html)
 {
-    const auto seen_by = viewer ? reader_of(*viewer) : reader_of(request);
-    const texts::localizer tr(app.pages.translations(), seen_by);
+    const auto page_reader = viewer ? reader_of(*viewer) : reader_of(request);
+    const texts::localizer tr(app.pages.translations(), page_reader);
     auto body = [&](db::transaction& tx) {
         auto out = faq_data(tx, list_question_courses(tx, {}), faq_on_front_page);
         const auto own = own_course_ids(tx, viewer);

@@ -9,7 +9,7 @@ namespace coursegate::web_gateway {
 
 // GET /
 async::task<http::response> home_page(gateway& app, http::request& request);
-// The same for an anonymous visitor, around the HTML that the shop has supplied.
+// The front page for an anonymous visitor, with the product cards that the shop's daemon has rendered.
 async::task<http::response> storefront_page(
     gateway& app, const http::request& request, const std::string& storefront_html);
 

@@ -37,15 +37,17 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// By part.
+// The student's Boomstream access codes, by part number.
 using codes_by_part = std::map<int, base::secret>;
 
 class lesson_page_builder
 {
 public:
-    // `student`: the student that a staff member looks at; null: readers see their own lessons.
-    lesson_page_builder(const gateway& app, const reader& seen_by, const viewed_student* student = nullptr)
-        : app_(app), viewer_(seen_by), student_(student)
+    // `student` is set when a staff member views the lesson as that student. It is null when students view their own
+    // lessons.
+    lesson_page_builder(
+        const gateway& app, const reader& page_reader, const viewed_student* student = nullptr)
+        : app_(app), page_reader_(page_reader), student_(student)
     {}
 
     nlohmann::json course_choice_json(std::int64_t lesson_id, const std::vector<found_lesson>& all) const
@@ -89,7 +91,7 @@ public:
         return out;
     }
 
-    nlohmann::json page_json(const found_lesson& found, const std::optional<play_link>& waiting,
+    nlohmann::json page_json(const found_lesson& found, const std::optional<play_link>& pending_link,
         const codes_by_part& codes = {}) const
     {
         const auto& lesson = found.trail.lesson;
@@ -108,23 +110,23 @@ public:
             found.before ? adjacent_lesson_json(*found.before, found.trail.course.id) : nlohmann::json();
         out["after"] = found.after ? next_lesson_json(*found.after) : nlohmann::json();
         out["sentence"] = status_message(found).sentence; // for screen readers
-        out["parts"] = parts_json(found, waiting, codes);
+        out["parts"] = parts_json(found, pending_link, codes);
         out["has_codes"] =
             std::ranges::any_of(out["parts"], [](const auto& part) { return part.contains("typed_code"); });
         out["is_unwatched"] = has_unwatched_part(found.trail);
         out["is_passed"] = found.trail.progress && found.trail.progress->passed;
         if (found.state == display_state::open) {
-            out["about_video"] = video_caption(found.trail);
+            out["video_caption"] = video_caption(found.trail);
             if (has_extra_message(found.trail))
                 out["note"] = access_details_json(found);
         }
         else {
-            out["why"] = access_details_json(found);
+            out["lock_details"] = access_details_json(found);
             if (found.current_stage == stage::steps_missing)
-                add_step_progress(found.trail, out["why"]);
-            if (out["why"]["to_author"] == true && found.trail.course.contact.empty() &&
+                add_step_progress(found.trail, out["lock_details"]);
+            if (out["lock_details"]["to_author"] == true && found.trail.course.contact.empty() &&
                 found.current_stage != stage::no_code)
-                out["why"]["action"] = text(msg("Contact the author"));
+                out["lock_details"]["action"] = text(msg("Contact the author"));
         }
         if (student_ != nullptr)
             out["seen_as"] = {{"path", student_->path}, {"email", student_->email}};
@@ -135,7 +137,7 @@ private:
     // "12:40 · Videos open until 5 January 2027"
     std::string video_caption(const access_trail& trail) const
     {
-        const auto seconds = courses::make_video_view(trail, true).seconds;
+        const auto seconds = courses::make_video_view(trail, /*is_open=*/true).seconds;
         auto out = seconds > 0 ? courses::format_video_time(seconds) : std::string();
         if (const auto expiry = access_expiry_text(make_localizer(), trail.course); !expiry.empty())
             out += (out.empty() ? "" : " · ") + expiry;
@@ -156,11 +158,11 @@ private:
         nlohmann::json out;
         out["path"] = student_ != nullptr ? lesson_path(*student_, course_id, lesson.id)
                                           : path_of_lesson(lesson.id, course_id);
-        out["neighbour_title"] = lesson.name();
+        out["adjacent_title"] = lesson.name();
         return out;
     }
 
-    // The button names its action, and a bar shows the student's progress.
+    // For a lesson with unsolved tasks: labels the button "Solve on Stepik", and adds a progress bar.
     void add_step_progress(const access_trail& trail, nlohmann::json& details) const
     {
         details["action"] = text(msg("Solve on Stepik"));
@@ -178,7 +180,7 @@ private:
         out["icon"] = icon_of(next.current_stage);
         out["state_label"] = text(state_label_of(next.current_stage));
         const bool is_to_solve = next.current_stage == stage::steps_missing;
-        out["how_far"] = is_to_solve ? task_progress_text(make_localizer(), next.trail) : std::string();
+        out["task_progress"] = is_to_solve ? task_progress_text(make_localizer(), next.trail) : std::string();
         if (is_to_solve && next.trail.progress)
             out["solved"] = {
                 {"passed", next.trail.progress->steps_passed}, {"total", next.trail.progress->steps_total}};
@@ -192,12 +194,12 @@ private:
         return out;
     }
 
-    nlohmann::json parts_json(const found_lesson& found, const std::optional<play_link>& waiting,
+    nlohmann::json parts_json(const found_lesson& found, const std::optional<play_link>& pending_link,
         const codes_by_part& codes = {}) const
     {
         auto out = nlohmann::json::array();
-        const int part_to_resume = courses::make_video_view(found.trail, true).part;
-        std::string last; // consecutive parts with the same code show it once
+        const int part_to_resume = courses::make_video_view(found.trail, /*is_open=*/true).part;
+        std::string last_code; // consecutive parts with the same code show it once
         for (const auto& video : found.trail.media) {
             if (watchable_part(found.trail, video.part) == nullptr ||
                 courses::is_unavailable(found.trail, video))
@@ -214,14 +216,14 @@ private:
                     item["seconds"] = *video.seconds;
             }
             item["is_next"] = video.part == part_to_resume;
-            item["has_link"] = waiting && waiting->part == video.part;
+            item["has_link"] = pending_link && pending_link->part == video.part;
             item["frame"] =
-                earned_frame_json(app_, item["part_title"], item["has_link"] ? &*waiting : nullptr);
+                earned_frame_json(app_, item["part_title"], item["has_link"] ? &*pending_link : nullptr);
             if (const auto code = codes.find(video.part);
-                code != codes.end() && code->second.expose() != last)
+                code != codes.end() && code->second.expose() != last_code)
             {
-                last = code->second.expose();
-                item["typed_code"] = input::format_access_code(last);
+                last_code = code->second.expose();
+                item["typed_code"] = input::format_access_code(last_code);
             }
             out.push_back(std::move(item));
         }
@@ -231,7 +233,10 @@ private:
         return out;
     }
 
-    texts::localizer make_localizer() const { return texts::localizer(app_.pages.translations(), viewer_); }
+    texts::localizer make_localizer() const
+    {
+        return texts::localizer(app_.pages.translations(), page_reader_);
+    }
 
     access_explanation status_message(const found_lesson& found) const
     {
@@ -244,22 +249,22 @@ private:
     // The access explanation for the student, and the facts behind it.
     nlohmann::json access_details_json(const found_lesson& found) const
     {
-        const auto staff_page = status_message(found);
+        const auto explanation = status_message(found);
         nlohmann::json out;
-        out["sentence"] = staff_page.sentence;
-        out["action"] = found.unlocks_with_previous ? std::string() : staff_page.action;
-        out["link"] = staff_page.link.value_or("");
+        out["sentence"] = explanation.sentence;
+        out["action"] = found.unlocks_with_previous ? std::string() : explanation.action;
+        out["link"] = explanation.link.value_or("");
         // Hide the link from staff: that page links the Stepik account of anyone who opens it.
-        if (staff_page.link == courses::connect_stepik_path)
+        if (explanation.link == courses::connect_stepik_path)
             out["link"] = student_ != nullptr ? ""
-                                              : with_return_to_lesson(*staff_page.link, found.trail.course.id,
-                                                    found.trail.lesson.id);
-        out["to_author"] = staff_page.to_author;
+                                              : with_return_to_lesson(*explanation.link,
+                                                    found.trail.course.id, found.trail.lesson.id);
+        out["to_author"] = explanation.to_author;
         auto& facts = out["facts"] = nlohmann::json::array();
-        const auto fact = [&](std::string_view label, std::string is) {
+        const auto fact = [&](std::string_view label, std::string value) {
             nlohmann::json item;
             item["label"] = text(label);
-            item["value"] = std::move(is);
+            item["value"] = std::move(value);
             facts.push_back(std::move(item));
         };
         if (found.trail.lesson.gradable_steps > 0 && found.trail.student.stepik_user_id)
@@ -277,25 +282,26 @@ private:
             found.current_stage == stage::access_ended;
         if (!ignores_progress && found.trail.enrollment && found.trail.enrollment->last_read_at)
             fact(msg("Progress synced from Stepik"),
-                app_.pages.time_ago(*found.trail.enrollment->last_read_at, found.trail.now, viewer_));
-        std::optional<base::time_point> asked;
+                app_.pages.time_ago(*found.trail.enrollment->last_read_at, found.trail.now, page_reader_));
+        std::optional<base::time_point> last_requested_at;
         for (const auto& grant : found.trail.grants)
-            if (grant.requested_at && (!asked || *grant.requested_at > *asked))
-                asked = grant.requested_at;
-        // A lesson that was once open and is now closed also has a request time, which says nothing about
-        // today.
-        if (asked && (found.state != display_state::locked || found.current_stage == stage::needs_author))
-            fact(msg("Video access requested"), app_.pages.time_ago(*asked, found.trail.now, viewer_));
+            if (grant.requested_at && (!last_requested_at || *grant.requested_at > *last_requested_at))
+                last_requested_at = grant.requested_at;
+        // A lesson that was unlocked and then locked again still has the time of its old request, which would mislead.
+        if (last_requested_at &&
+            (found.state != display_state::locked || found.current_stage == stage::needs_author))
+            fact(msg("Video access requested"),
+                app_.pages.time_ago(*last_requested_at, found.trail.now, page_reader_));
         return out;
     }
 
     std::string text(std::string_view msgid, const values& args = {}) const
     {
-        return app_.pages.text(viewer_.language, msgid, args);
+        return app_.pages.text(page_reader_.language, msgid, args);
     }
 
     const gateway& app_;
-    const reader& viewer_;
+    const reader& page_reader_;
     const viewed_student* student_;
 };
 
@@ -319,7 +325,7 @@ std::string visible_description(db::transaction& tx, const found_lesson& found)
                : "";
 }
 
-// What a locked lesson says about the student's last check, while that is pending or has failed; else empty.
+// The notice on a locked lesson while the student's "Refresh progress" is pending or has failed; else empty.
 std::string refresh_status_text(
     const texts::localizer& tr, const student_snapshot& view, const found_lesson& found)
 {
@@ -340,14 +346,16 @@ std::string refresh_status_text(
     return {};
 }
 
-// Whether a call for the lesson may be queued behind other calls. Its videos are requested one after another.
+// Whether a Boomstream call for the lesson may still be queued. A lesson's videos are requested one after another, so
+// at the stage `requested` its later parts may be waiting.
 bool may_be_queued(const found_lesson& found)
 {
     return found.current_stage == stage::being_decided || found.current_stage == stage::pending ||
            (found.current_stage == stage::requested && found.trail.media.size() > 1);
 }
 
-// Unlocked videos play in order. If the following lesson has nothing to play, the next action further on replaces it.
+// Chooses the lesson for "Up next". That is the following lesson, unless it is locked: then it is the later lesson in
+// which the student can watch or solve something.
 found_lesson with_up_next(const student_snapshot& view, found_lesson current)
 {
     if (current.state != display_state::open || !current.after ||
@@ -366,17 +374,18 @@ found_lesson with_up_next(const student_snapshot& view, found_lesson current)
 }
 
 // The page's data, for a lesson that is in one course.
-nlohmann::json lesson_page_json(const gateway& app, const reader& seen_by, const requested_lesson& requested,
-    const std::optional<play_link>& waiting, const viewed_student* student = nullptr)
+nlohmann::json lesson_page_json(const gateway& app, const reader& page_reader,
+    const requested_lesson& requested, const std::optional<play_link>& pending_link,
+    const viewed_student* student = nullptr)
 {
     const auto found = with_up_next(requested.view, requested.in_courses.front());
-    const texts::localizer tr(app.pages.translations(), seen_by);
-    auto out = lesson_page_builder(app, seen_by, student).page_json(found, waiting, requested.codes);
+    const texts::localizer tr(app.pages.translations(), page_reader);
+    auto out = lesson_page_builder(app, page_reader, student).page_json(found, pending_link, requested.codes);
     out.update(lesson_list_json(tr, requested.view, found.trail, student));
     out["homework"] = homework_json(tr, requested.homework, found.trail.lesson.id);
     out["description_html"] = markdown_to_html(requested.description, 2);
     out["is_free"] = requested.is_free;
-    out["check_notification"] = refresh_status_text(tr, requested.view, found);
+    out["refresh_status"] = refresh_status_text(tr, requested.view, found);
     return out;
 }
 
@@ -442,30 +451,32 @@ std::optional<nlohmann::json> staff_fallback_json(
 
 async::task<http::response> own_lesson_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto seen_by = reader_of(viewer);
-    const auto seen = co_await load_requested_lesson(app, request, viewer);
-    const lesson_page_builder builder(app, seen_by);
-    if (seen.in_courses.size() > 1)
-        co_return app.pages.render(
-            "select_course", builder.course_choice_json(lesson_id_of(request), seen.in_courses), seen_by);
-    auto out = app.pages.render("lesson", lesson_page_json(app, seen_by, seen, seen.unused_link), seen_by);
+    const auto page_reader = reader_of(viewer);
+    const auto loaded = co_await load_requested_lesson(app, request, viewer);
+    const lesson_page_builder builder(app, page_reader);
+    if (loaded.in_courses.size() > 1)
+        co_return app.pages.render("select_course",
+            builder.course_choice_json(lesson_id_of(request), loaded.in_courses), page_reader);
+    auto out = app.pages.render(
+        "lesson", lesson_page_json(app, page_reader, loaded, loaded.unused_link), page_reader);
     app.urls.allow_player(out);
     co_return out;
 }
 
-// The page of the lesson's link says how to join its course, or waits until Stepik says whether the student is in it.
+// For a lesson that is in none of the student's courses: redirects to its /go link, whose page says how to join the
+// course or waits for the enrollment to be read from Stepik.
 async::task<http::response> unknown_lesson_page(
     gateway& app, const http::request& request, const visitor& viewer)
 {
     const auto lesson_id = lesson_id_of(request);
-    const auto named = course_id_of(request);
+    const auto requested_course_id = course_id_of(request);
     co_return http::response::redirect(co_await app.db.snapshot([&](db::transaction& tx) -> std::string {
         const auto view = read_student_snapshot(tx, viewer.user_id);
         auto candidates = courses_with_lesson(tx, lesson_id);
         std::ranges::stable_partition(
             candidates, [&](std::int64_t id) { return view.student.is_unchecked(id); });
         for (const auto course_id : candidates)
-            if (named.value_or(course_id) == course_id &&
+            if (requested_course_id.value_or(course_id) == course_id &&
                 std::ranges::none_of(
                     view.courses, [&](const auto& own) { return own.course.id == course_id; }))
                 return lesson_link_path(course_id, lesson_id);
@@ -478,14 +489,14 @@ async::task<http::response> unknown_lesson_page(
 
 async::task<http::response> lesson_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto seen_by = reader_of(viewer);
+    const auto page_reader = reader_of(viewer);
     if (rights_of(viewer, right::member).is_staff()) {
         const auto lesson_id = lesson_id_of(request);
         const auto course_id = course_id_of(request);
         const auto staff_page = co_await app.db.snapshot(
             [&](db::transaction& tx) { return staff_fallback_json(tx, viewer, lesson_id, course_id); });
         if (staff_page)
-            co_return app.pages.render("lesson_for_staff", *staff_page, seen_by);
+            co_return app.pages.render("lesson_for_staff", *staff_page, page_reader);
     }
     try {
         co_return co_await own_lesson_page(app, request, viewer);
@@ -497,8 +508,7 @@ async::task<http::response> lesson_page(gateway& app, http::request& request, co
     co_return co_await unknown_lesson_page(app, request, viewer);
 }
 
-// The view is audited, as in view_as_student_page. It is still a plain link, like every lesson, because the
-// audit row is its only effect.
+// The view is audited, as in view_as_student_page. It is a GET nevertheless, because the audit row is its only effect.
 async::task<http::response> lesson_as_student_page(
     gateway& app, http::request& request, const visitor& viewer)
 {
@@ -519,20 +529,21 @@ async::task<http::response> lesson_as_student_page(
             nullptr);
         return out;
     });
-    auto seen_by = reader_of(viewer);
-    seen_by.language = found.user.locale;
+    auto page_reader = reader_of(viewer);
+    page_reader.language = found.user.locale;
     const viewed_student student{student_page_path(id), name_or_email("", found.user.email)};
     co_return app.pages.render(
-        "lesson", lesson_page_json(app, seen_by, lessons, std::nullopt, &student), seen_by);
+        "lesson", lesson_page_json(app, page_reader, lessons, std::nullopt, &student), page_reader);
 }
 
 async::task<nlohmann::json> lesson_data(
-    gateway& app, http::request& request, const visitor& viewer, const reader& seen_by)
+    gateway& app, http::request& request, const visitor& viewer, const reader& page_reader)
 {
-    const auto seen = co_await load_requested_lesson(app, request, viewer);
-    const lesson_page_builder builder(app, seen_by);
-    co_return seen.in_courses.size() > 1 ? builder.course_choice_json(lesson_id_of(request), seen.in_courses)
-                                         : lesson_page_json(app, seen_by, seen, std::nullopt);
+    const auto loaded = co_await load_requested_lesson(app, request, viewer);
+    const lesson_page_builder builder(app, page_reader);
+    co_return loaded.in_courses.size() > 1
+        ? builder.course_choice_json(lesson_id_of(request), loaded.in_courses)
+        : lesson_page_json(app, page_reader, loaded, std::nullopt);
 }
 
 async::task<http::response> own_lesson_route(gateway& app, http::request& request, const visitor& viewer)
@@ -556,8 +567,8 @@ async::task<http::response> own_lesson_route(gateway& app, http::request& reques
             courses.push_back(p.trail.course.id);
         throw ambiguous_course_error(courses);
     }
-    const auto seen_by = reader_of(viewer);
-    const lesson_page_builder builder(app, seen_by);
+    const auto page_reader = reader_of(viewer);
+    const lesson_page_builder builder(app, page_reader);
     auto out = builder.api_json(found.front());
     out["description"] = description;
     co_return http::response::json(200, out);

@@ -19,8 +19,8 @@ async::task<http::response> lesson_as_student_page(
     gateway& app, http::request& request, const visitor& viewer);
 // The page's data, for use in another layout: the lesson, or `courses` to choose from.
 async::task<nlohmann::json> lesson_data(
-    gateway& app, http::request& request, const visitor& viewer, const reader& seen_by);
-// GET /v1/me/lessons/{id}, ?course=: the same with the whole explanation, for the student's own programs.
+    gateway& app, http::request& request, const visitor& viewer, const reader& page_reader);
+// GET /v1/me/lessons/{id}, ?course=: the same with the whole explanation, for API clients.
 async::task<http::response> own_lesson_route(gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

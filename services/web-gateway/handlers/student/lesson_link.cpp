@@ -77,14 +77,14 @@ std::optional<lesson_copy> find_preferred_copy(const student_snapshot& view,
     return out;
 }
 
-// Empty where the page begins with that part anyway.
+// "#part-2": the part at which the student resumes. Empty for the first part, where the page begins anyway.
 std::string anchor_of_next_part(const found_lesson& lesson)
 {
-    const int part = courses::make_video_view(lesson.trail, false).part;
+    const int part = courses::make_video_view(lesson.trail, /*is_open=*/false).part;
     return part > 1 ? "#part-" + std::to_string(part) : "";
 }
 
-// Has no titles, because the course may be private.
+// The data of join_course.html. It has no titles, because the course may be private.
 nlohmann::json join_course_data(db::transaction& tx, const gateway& app, const student_snapshot& view,
     std::int64_t course_id, std::int64_t lesson_id)
 {
@@ -95,7 +95,7 @@ nlohmann::json join_course_data(db::transaction& tx, const gateway& app, const s
     out["lesson_id"] = lesson_id;
     out["lesson_link"] = lesson_link_path(course_id, lesson_id);
     out["has_stepik"] = stepik_user_id.has_value();
-    // Nobody reads enrollments during a pause, so the student may well have joined.
+    // Enrollments are not synced while a course is paused, so the student may have joined it without our knowing.
     const auto linked = require_course(tx, course_id, "course_id");
     const bool is_paused = linked.state == course_state::paused;
     out["is_paused"] = is_paused;
@@ -120,7 +120,7 @@ std::string with_return_to_lesson(const std::string& page, std::int64_t course_i
 }
 
 // A crash before COMMIT requests nothing, and a reload or regular polling reads the student. After COMMIT the
-// request is in the outbox. A second reading finds no new pass.
+// request is in the outbox. A repeated request only syncs the student again.
 async::task<http::response> lesson_link_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const lesson_copy linked{path_id(request, "course_id"), path_id(request, "lesson_id")};
@@ -144,7 +144,7 @@ async::task<http::response> lesson_link_page(gateway& app, http::request& reques
                         tx, by, view.student, newest->course_id); // they may have just joined it
             }
             if (copy) {
-                // The click may come from the original, where they have just passed the lesson.
+                // Sync the original course, too: the student may have just passed the lesson there.
                 if (is_click && own_lesson && !has_course_ended(*own_lesson) &&
                     !view.student.must_connect_for(course_id))
                     request_limited_refresh(tx, by, view.student, course_id);

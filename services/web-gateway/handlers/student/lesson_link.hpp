@@ -1,14 +1,15 @@
 // The link that an author puts into a lesson on Stepik. Regular polling may take minutes to reach a student of a
-// large course, so the link has that student read first. The lesson's page then updates itself.
+// large course, so a click requests an immediate sync of that student. The lesson's page then updates itself.
 //
-// The link requests a student at most once in 3 s and 60 times an hour, and never for an unlocked lesson.
+// The link requests a student's sync at most once in 3 s and 60 times an hour, and never for an unlocked lesson.
 #pragma once
 
 #include "handlers/middleware/page_auth.hpp"
 
 namespace coursegate::web_gateway {
 
-// `page`, which links or connects Stepik, with the lesson's link as its `next`. Empty if `page` is empty.
+// Adds the lesson's link to `page` as the parameter `next`, so that the student returns to the lesson after connecting
+// Stepik. Empty if `page` is empty.
 std::string with_return_to_lesson(const std::string& page, std::int64_t course_id, std::int64_t lesson_id);
 
 // GET /go/{course_id}/{lesson_id}: requests the student's results, and redirects to the lesson. A visitor who is not

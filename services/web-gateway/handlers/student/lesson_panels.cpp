@@ -82,14 +82,14 @@ nlohmann::json homework_json(
     for (const auto& package : homework.packages)
         out["packages"].push_back({{"path", package.path + "&lesson=" + std::to_string(lesson_id)},
             {"is_used_today", package.is_used_today},
-            {"named", homework.packages.size() > 1 ? package.title : std::string()}});
+            {"package_title", homework.packages.size() > 1 ? package.title : std::string()}});
     for (const auto& task : homework.tasks) {
         const bool is_of_package =
             std::ranges::any_of(homework.packages, [&](const lesson_homework::package& p) {
                 return !p.is_used_today && task.reply_path.starts_with(p.path);
             });
         out["tasks"].push_back({{"number", task.number}, {"sent", input::shorten(task.sent, 120)},
-            {"path", task.path}, {"look", task.state == task_state::done ? "open" : "moving"},
+            {"path", task.path}, {"style", task.state == task_state::done ? "open" : "moving"},
             {"state_label", tr.text(submission_state_label(task.state))},
             {"when", tr.time_ago(task.updated_at)}, {"answer_html", site::markdown_to_html(task.answer, 3)},
             {"reply_path",

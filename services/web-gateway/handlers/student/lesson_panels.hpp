@@ -18,8 +18,8 @@ struct viewed_student;
 nlohmann::json lesson_list_item(const texts::localizer& tr, const courses::lesson_view& lesson,
     bool is_here = false, const viewed_student* student = nullptr);
 
-// The data of lesson_list_json.part.html: {modules, finished_path}. `current` is a lesson of one of the courses of `snapshot`.
-// `student`: the student that a staff member looks at; null: readers see their own lessons.
+// The data of lesson_list.part.html: {modules, finished_path}. `current` is a lesson in `snapshot`. `student` is set
+// when a staff member views the lesson as that student.
 nlohmann::json lesson_list_json(const texts::localizer& tr, const student_snapshot& snapshot,
     const access_trail& current, const viewed_student* student = nullptr);
 

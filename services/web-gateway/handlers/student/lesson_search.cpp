@@ -13,9 +13,9 @@ namespace coursegate::web_gateway {
 async::task<http::response> lesson_search_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto query = validate_form_line(request.query.get("q").value_or(""), "q", 100);
-    const auto seen_by = reader_of(viewer);
-    const auto dashboard = co_await load_dashboard(app, viewer.user_id, seen_by);
-    const texts::localizer tr(app.pages.translations(), seen_by);
+    const auto page_reader = reader_of(viewer);
+    const auto dashboard = co_await load_dashboard(app, viewer.user_id, page_reader);
+    const texts::localizer tr(app.pages.translations(), page_reader);
     nlohmann::json data{{"search_query", query}};
     for (const auto& course : dashboard.courses)
         for (const auto& section : course.modules) {
@@ -29,8 +29,9 @@ async::task<http::response> lesson_search_page(gateway& app, http::request& requ
                                                              : section.title}});
         }
     if (request.path.starts_with("/app/"))
-        co_return http::response::html(200, app.pages.render_content("found_lessons", data, seen_by).body);
-    co_return app.pages.render("found_lessons", data, seen_by);
+        co_return http::response::html(
+            200, app.pages.render_content("found_lessons", data, page_reader).body);
+    co_return app.pages.render("found_lessons", data, page_reader);
 }
 
 } // namespace coursegate::web_gateway

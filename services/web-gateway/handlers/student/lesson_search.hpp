@@ -5,7 +5,7 @@
 
 namespace coursegate::web_gateway {
 
-// GET /lessons?q=, and its part for the Mini App
+// GET /lessons?q=, and its fragment for the Mini App
 async::task<http::response> lesson_search_page(gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

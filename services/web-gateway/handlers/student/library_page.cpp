@@ -44,14 +44,15 @@ nlohmann::json library_data(
 
 async::task<http::response> library_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto seen_by = reader_of(viewer);
-    const auto dashboard = co_await load_dashboard(app, viewer.user_id, seen_by);
+    const auto page_reader = reader_of(viewer);
+    const auto dashboard = co_await load_dashboard(app, viewer.user_id, page_reader);
     auto items = co_await app.db.read_once(
         [&](db::transaction& tx) { return load_library_items(tx, viewer.user_id); });
-    const auto data = library_data(localizer(app.pages.translations(), seen_by), dashboard, std::move(items));
+    const auto data =
+        library_data(localizer(app.pages.translations(), page_reader), dashboard, std::move(items));
     if (request.path.starts_with("/app/"))
-        co_return http::response::html(200, app.pages.render_content("library", data, seen_by).body);
-    co_return app.pages.render("library", data, seen_by);
+        co_return http::response::html(200, app.pages.render_content("library", data, page_reader).body);
+    co_return app.pages.render("library", data, page_reader);
 }
 
 } // namespace coursegate::web_gateway

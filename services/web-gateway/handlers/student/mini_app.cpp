@@ -45,7 +45,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Closing the page and opening it again is not always enough: some clients come back with the same launch.
+// The text does not advise reopening the app, because some Telegram clients then resend the same expired initData.
 constexpr auto sign_in_expired_text = msg("Your Telegram sign-in has expired. Please sign in again.");
 
 struct action_link
@@ -73,11 +73,11 @@ std::vector<action_link> sign_in_links(const gateway& app)
 }
 
 http::response render_app_message(
-    const gateway& app, int status, const app_message& message, const reader& seen_by)
+    const gateway& app, int status, const app_message& message, const reader& page_reader)
 {
     const auto text = [&](std::string_view msgid) {
         return app.pages.text(
-            seen_by.language, msgid, {{"method", std::string(title_of(identity_provider::telegram))}});
+            page_reader.language, msgid, {{"method", std::string(title_of(identity_provider::telegram))}});
     };
     nlohmann::json data;
     data["heading"] = text(message.heading);
@@ -90,15 +90,15 @@ http::response render_app_message(
         item["is_first"] = data["next_actions"].empty();
         data["next_actions"].push_back(std::move(item));
     }
-    auto out = http::response::html(status, app.pages.render_partial("app_message", data, seen_by));
-    out.headers.set("Content-Language", seen_by.language);
+    auto out = http::response::html(status, app.pages.render_partial("app_message", data, page_reader));
+    out.headers.set("Content-Language", page_reader.language);
     out.headers.set("Cache-Control", "no-store");
     return out;
 }
 
-// ---- Who opened it ----
+// ---- The Telegram user who launched the app ----
 
-// Empty if the profile would refuse the name.
+// Empty if the name is missing, or fails the validation of the profile form.
 std::string parse_name_field(const nlohmann::json& user, const char* field)
 {
     const auto name = user.find(field);
@@ -111,7 +111,7 @@ std::string parse_name_field(const nlohmann::json& user, const char* field)
     }
 }
 
-// Telegram signed this JSON, so it holds no input from anybody else.
+// Parses the `user` field of initData, whose signature the caller has verified. `id` stays 0 if the JSON names no user.
 telegram_user parse_telegram_user(const std::string& json)
 {
     const auto j = nlohmann::json::parse(json, nullptr, false);
@@ -154,8 +154,8 @@ launch_input parse_launch_input(const http::request& request)
 {
     if (!is_form_type(request.headers.get("Content-Type").value_or("")))
         throw invalid({}, "Invalid form data.");
-    constexpr form::limits twice{2 * form::anonymous_limits.bytes, 2}; // initData is escaped twice
-    auto submitted = form::parse(request.body, twice);
+    constexpr form::limits launch_limits{2 * form::anonymous_limits.bytes, 2}; // initData is escaped twice
+    auto submitted = form::parse(request.body, launch_limits);
     launch_input out;
     out.init_data = submitted.text("init_data");
     out.time_zone = submitted.text_or("time_zone", "");
@@ -169,7 +169,7 @@ struct app_session_result
 {
     app_session_outcome outcome = app_session_outcome::ended;
     std::string language;
-    bool is_blank = false;
+    bool is_provisional = false;
 };
 
 base::uuid sign_up_by_launch(
@@ -187,7 +187,8 @@ app_session_result begin_app_sign_in(db::transaction& tx, const gateway& app, co
     app_session_result out;
     const auto proof_hash = base::sha256(launch.hash);
     const auto known = find_user_by_telegram_id(tx, user.id);
-    // A page that is still open makes no account for a person who has unlinked Telegram since, or has left.
+    // An app that was left open resends its old initData. That must not create a new account for a person who has since
+    // unlinked Telegram or deleted their account.
     if (!known &&
         (is_launch_known(tx, proof_hash) || was_account_deleted_since(tx, user.id, launch.signed_at)))
         return out;
@@ -199,12 +200,13 @@ app_session_result begin_app_sign_in(db::transaction& tx, const gateway& app, co
         return out;
     if (const auto found = find_session(tx, session.token_hash))
         out.language = found->locale;
-    out.is_blank = is_provisional_account(tx, viewer.user_id);
+    out.is_provisional = is_provisional_account(tx, viewer.user_id);
     return out;
 }
 
-// `been_here`: where the owner of a provisional account links an older account; empty for all others.
-// `connect_stepik`: what replaces the links to /connect/stepik, for which the browser has no session.
+// In the response, `been_here` is the URL at which the owner of a provisional account links an older account, and is
+// empty for all others. `connect_stepik` replaces the links to /connect/stepik, which would open in a browser that has
+// no session.
 http::response session_response(const gateway& app, const telegram_user& user, const init_data& launch,
     const std::string& token, const std::string& language, bool is_provisional = false)
 {
@@ -227,16 +229,17 @@ http::response session_response(const gateway& app, const telegram_user& user, c
 async::task<std::optional<app_device>> find_resumable_device(
     gateway& app, const http::request& request, const std::string& token_hash)
 {
-    auto began =
+    auto first_device =
         co_await app.db.transact([&](db::transaction& tx) { return find_session_device(tx, token_hash); });
     const auto agent = truncate_user_agent(request.headers.get("User-Agent").value_or(""));
-    if (began &&
-        (began->user_agent != agent || network_of(began->address) != network_of(request.remote_address)))
-        began.reset();
-    co_return began;
+    if (first_device && (first_device->user_agent != agent ||
+                            network_of(first_device->address) != network_of(request.remote_address)))
+        first_device.reset();
+    co_return first_device;
 }
 
-// The lesson may be in a course that we cannot see yet. The response is a view, so that it updates itself.
+// The lesson may be in a course whose enrollment we have not read yet. The status is then 200, not 404, so that the app
+// keeps refreshing the message.
 async::task<http::response> unknown_lesson_response(gateway& app, const visitor& viewer)
 {
     const auto view = co_await courses::load_student_snapshot(app.db, viewer.user_id);
@@ -274,7 +277,7 @@ form parse_app_form(const http::request& request)
 
 } // namespace
 
-http::response app_error_response(const gateway& app, int status, const reader& seen_by)
+http::response app_error_response(const gateway& app, int status, const reader& page_reader)
 {
     app_message message{msg("Request not allowed"), sign_in_expired_text, sign_in_links(app)};
     const std::vector<action_link> back_links{{msg("Go to my courses"), "/dashboard"}};
@@ -286,7 +289,7 @@ http::response app_error_response(const gateway& app, int status, const reader& 
     if (status == 503)
         message = {msg("Page temporarily unavailable"),
             msg("We are working on it. Please try again in a few seconds."), back_links};
-    return render_app_message(app, status, message, seen_by);
+    return render_app_message(app, status, message, page_reader);
 }
 
 // The shell is sent before the sign-in, so app.js picks the labels in the account's language.
@@ -304,11 +307,11 @@ nlohmann::json app_tabs_json(const gateway& app)
 
 async::task<http::response> app_shell(gateway& app, http::request& request)
 {
-    const auto seen_by = reader_of(request);
+    const auto page_reader = reader_of(request);
     if (!app.urls.has_mini_app)
-        co_return app.pages.error_page(404, seen_by);
+        co_return app.pages.error_page(404, page_reader);
     nlohmann::json data;
-    data["lang"] = seen_by.language;
+    data["lang"] = page_reader.language;
     data["pages"] = app.pages_in_app;
     data["main_tabs"] = app_tabs_json(app);
     data["shop_path"] = slices::find_page_by_role(slices::page_role::shop).path;
@@ -323,8 +326,8 @@ async::task<http::response> app_shell(gateway& app, http::request& request)
     data["site"] = app.urls.site + "/dashboard";
     data["has_stepik_sign_in"] = app.urls.has_stepik_sign_in;
     data["bot"] = app.urls.telegram_bot.empty() ? "" : app.urls.bot_link();
-    auto out = http::response::html(200, app.pages.render_partial("app", data, seen_by));
-    out.headers.set("Content-Language", seen_by.language);
+    auto out = http::response::html(200, app.pages.render_partial("app", data, page_reader));
+    out.headers.set("Content-Language", page_reader.language);
     out.headers.set("Cache-Control", "no-cache");
     out.headers.set("Vary", "Accept-Language, Cookie");
     http::set_csp_directive(out, "frame-ancestors", "'self' " + app.urls.telegram_web);
@@ -333,14 +336,14 @@ async::task<http::response> app_shell(gateway& app, http::request& request)
     co_return out;
 }
 
-// The token is an HMAC of Telegram's signature under our key, so the same launch gets the same token. A crash before
-// COMMIT stores nothing, and the app asks again. After a crash between COMMIT and the response, asking again continues
-// the session that was started. An anonymous visitor's account is made in the same transaction.
+// The token is an HMAC of Telegram's signature under our key, so a retry with the same initData gets the same token. A
+// crash before COMMIT stores nothing, and the app asks again. After a crash between COMMIT and the response, asking
+// again continues the session that was started. An anonymous visitor's account is made in the same transaction.
 async::task<http::response> app_session_route(gateway& app, http::request& request)
 {
-    auto seen_by = reader_of(request);
+    auto page_reader = reader_of(request);
     if (!app.urls.has_mini_app)
-        co_return app.pages.error_page(404, seen_by);
+        co_return app.pages.error_page(404, page_reader);
     launch_input submitted;
     init_data launch;
     telegram_user user;
@@ -355,10 +358,10 @@ async::task<http::response> app_session_route(gateway& app, http::request& reque
         log_failed_sign_in(app, request, "mini_app", sign_in_failure::not_verified, {}, error.message());
         const app_message not_signed_in{
             msg("You are not signed in"), sign_in_expired_text, sign_in_links(app)};
-        co_return render_app_message(app, 403, not_signed_in, seen_by);
+        co_return render_app_message(app, 403, not_signed_in, page_reader);
     }
     if (!user.language.empty())
-        seen_by.language = user.language;
+        page_reader.language = user.language;
 
     const auto token = base::to_hex(app.keys.hmac("mini_app_session", launch.hash));
     auto session = prepare_session(request, token, sign_in_kind::mini_app);
@@ -375,42 +378,42 @@ async::task<http::response> app_session_route(gateway& app, http::request& reque
                 co_return session_response(app, user, launch, token, device->language);
             log_failed_sign_in(
                 app, request, "mini_app", sign_in_failure::refused, "telegram/" + std::to_string(user.id));
-            co_return render_app_message(app, 403, signed_out, seen_by);
+            co_return render_app_message(app, 403, signed_out, page_reader);
         }
         const auto result = co_await app.db.transact(
             [&](db::transaction& tx) { return begin_app_sign_in(tx, app, request, user, launch, session); });
         if (result.outcome == app_session_outcome::ended) {
             log_failed_sign_in(
                 app, request, "mini_app", sign_in_failure::refused, "telegram/" + std::to_string(user.id));
-            co_return render_app_message(app, 403, signed_out, seen_by);
+            co_return render_app_message(app, 403, signed_out, page_reader);
         }
         if (result.outcome == app_session_outcome::started)
             count_sign_in();
-        co_return session_response(app, user, launch, token, result.language, result.is_blank);
+        co_return session_response(app, user, launch, token, result.language, result.is_provisional);
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");
     }
-    auto away = app_error_response(app, 503, seen_by);
-    away.headers.set("Retry-After", "5");
-    co_return away;
+    auto retry_later = app_error_response(app, 503, page_reader);
+    retry_later.headers.set("Retry-After", "5");
+    co_return retry_later;
 }
 
 async::task<http::response> app_courses_fragment(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto seen_by = reader_of(viewer);
+    const auto page_reader = reader_of(viewer);
     const auto dashboard = co_await load_home(app, request, viewer);
     auto html =
-        sign_poster_urls(app, viewer.user_id, courses_html(app.pages, "app_courses", dashboard, seen_by));
+        sign_poster_urls(app, viewer.user_id, courses_html(app.pages, "app_courses", dashboard, page_reader));
     co_return gzip_if_accepted(request, with_etag(request, http::response::html(200, std::move(html))));
 }
 
 async::task<http::response> app_lesson_fragment(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto seen_by = reader_of(viewer);
+    const auto page_reader = reader_of(viewer);
     nlohmann::json data;
     try {
-        data = co_await lesson_data(app, request, viewer, seen_by);
+        data = co_await lesson_data(app, request, viewer, page_reader);
     }
     catch (const request_error& error) {
         if (error.kind() != error_kind::not_found)
@@ -419,7 +422,8 @@ async::task<http::response> app_lesson_fragment(gateway& app, http::request& req
     if (data.is_null())
         co_return co_await unknown_lesson_response(app, viewer);
     data["choose"] = data.contains("courses");
-    auto html = sign_poster_urls(app, viewer.user_id, app.pages.render_partial("app_lesson", data, seen_by));
+    auto html =
+        sign_poster_urls(app, viewer.user_id, app.pages.render_partial("app_lesson", data, page_reader));
     co_return http::response::html(200, std::move(html));
 }
 
@@ -450,8 +454,8 @@ async::task<http::response> app_sign_out_form(gateway& app, http::request& reque
     const auto by = viewer.as_actor(request);
     co_await app.db.transact(
         [&](db::transaction& tx) { return end_session(tx, by, viewer.user_id, viewer.session_id); });
-    const app_message over{msg("You are signed out"), msg("To sign in again:"), sign_in_links(app)};
-    co_return render_app_message(app, 200, over, reader_of(viewer));
+    const app_message farewell{msg("You are signed out"), msg("To sign in again:"), sign_in_links(app)};
+    co_return render_app_message(app, 200, farewell, reader_of(viewer));
 }
 
 } // namespace coursegate::web_gateway

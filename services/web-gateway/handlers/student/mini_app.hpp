@@ -23,6 +23,6 @@ async::task<http::response> app_language_form(gateway& app, http::request& reque
 async::task<http::response> app_sign_out_form(gateway& app, http::request& request, const visitor& viewer);
 
 // An error (403, 404, 503), as a fragment.
-http::response app_error_response(const gateway& app, int status, const reader& seen_by);
+http::response app_error_response(const gateway& app, int status, const reader& page_reader);
 
 } // namespace coursegate::web_gateway

@@ -19,7 +19,8 @@ namespace {
 std::optional<std::string> app_bearer_token(const http::request& request)
 {
     auto bearer = bearer_token(request);
-    // A form that is posted into the player's frame cannot have a header. Another site must not post it.
+    // The "Watch" form is posted into the player's iframe, so it cannot send an Authorization header and has the token
+    // in its body. That is accepted only from our own origin, which prevents CSRF.
     if (!bearer && request.path.ends_with("/watch") &&
         request.headers.get("Sec-Fetch-Site").value_or("same-origin") == "same-origin")
         bearer = http::query::parse(request.body).get("token");
@@ -37,22 +38,24 @@ async::task<http::response> touch_session_and_run(
 async::task<http::response> handle_app_request(
     gateway& app, http::request& request, const page_handler& handler)
 {
-    auto seen_by = reader_of(request);
+    auto page_reader = reader_of(request);
     if (!app.urls.has_mini_app)
-        co_return app.pages.error_page(404, seen_by);
+        co_return app.pages.error_page(404, page_reader);
     try {
         const auto session =
             co_await authenticate_session(app, app_bearer_token(request), token_source::header);
         if (!session)
             co_return http::response::text(401, "");
-        seen_by = reader_of(session->viewer);
+        page_reader = reader_of(session->viewer);
         add_caller_to_log(request, audit_user_name(session->viewer.user_id));
-        const user_limits::work part = [&] { return touch_session_and_run(app, request, handler, *session); };
+        const user_limits::work run_handler = [&] {
+            return touch_session_and_run(app, request, handler, *session);
+        };
         co_return co_await app.user_limits.run_for_user(
-            handler.limit_key(base::to_string(session->viewer.user_id)), request, part);
+            handler.limit_key(base::to_string(session->viewer.user_id)), request, run_handler);
     }
     catch (const request_error& error) {
-        co_return app_error_response(app, error.kind() == error_kind::not_found ? 404 : 403, seen_by);
+        co_return app_error_response(app, error.kind() == error_kind::not_found ? 404 : 403, page_reader);
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");
@@ -60,9 +63,9 @@ async::task<http::response> handle_app_request(
     catch (const async::busy& e) {
         request.log.warning("Mini App request failed: a dependency is overloaded", {{"detail", e.what()}});
     }
-    auto away = app_error_response(app, 503, seen_by);
-    away.headers.set("Retry-After", "5");
-    co_return away;
+    auto retry_later = app_error_response(app, 503, page_reader);
+    retry_later.headers.set("Retry-After", "5");
+    co_return retry_later;
 }
 
 async::task<std::optional<body_sender>> find_app_sender(

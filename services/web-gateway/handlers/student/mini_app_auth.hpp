@@ -11,8 +11,9 @@ namespace coursegate::web_gateway {
 // errors come as a fragment (app_message) for the app to show.
 guarded_handler with_mini_app_auth(gateway& app, page_handler handler);
 
-// The Mini App's visitor who asked for a video, found by the hash of the link's secret id, because a frame
-// sends no header. Throws base::dependency_down.
+// Finds the Mini App user for whom a play link was created. The player's iframe cannot send an Authorization header, so
+// the link's secret identifies the user instead; `link_hash` is its SHA-256. Nullopt if the link is unknown or belongs
+// to a session of the site. Throws base::dependency_down.
 async::task<std::optional<visitor>> find_app_viewer_of_link(gateway& app, std::string link_hash);
 
 } // namespace coursegate::web_gateway

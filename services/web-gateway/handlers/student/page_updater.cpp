@@ -58,7 +58,7 @@ async::task<void> page_updater::dispatch_while_pages_open()
     const auto from = co_await db_.transact([](db::transaction& tx) { return feed_end_cursor(tx); });
     const auto executor = co_await async::this_executor();
     const auto follower = std::make_shared<feed_reader::follower>(executor, feed_filter{});
-    const feed_reader::scoped_follower seat(feed_, follower, from.after);
+    const feed_reader::scoped_follower attachment(feed_, follower, from.after);
     pages_.resync_all(); // pages may have missed events before this position
 
     auto next_check = std::chrono::steady_clock::now();
@@ -83,8 +83,9 @@ async::task<void> page_updater::close_expired_streams(time_point now)
         co_return;
     sessions_due_ = now + session_check_interval;
     const auto all = pages_.open_session_ids();
-    const auto over = co_await db_.read_once([&all](db::transaction& tx) { return ended_sessions(tx, all); });
-    pages_.close_sessions(over);
+    const auto ended =
+        co_await db_.read_once([&all](db::transaction& tx) { return ended_sessions(tx, all); });
+    pages_.close_sessions(ended);
 }
 
 async::task<void> page_updater::publish_online_students(time_point now)

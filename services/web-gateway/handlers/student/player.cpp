@@ -34,22 +34,22 @@ std::string path_of_link(const gateway& app, player_host host, const play_link& 
     return (host == player_host::app ? "/app/play/" : "/play/") + derive_play_secret(app, link.link_id);
 }
 
-// The message that the frame shows instead of the video. `again` names the lesson's page and the part to
-// watch. In the Mini App the frame holds no links, because the app's pages have the buttons.
-http::response render_frame_message(const gateway& app, player_host host, const reader& seen_by, int status,
-    std::string_view sentence, const std::optional<play_link>& link = {})
+// The message that the frame shows instead of the video. With `link`, it has a button that requests the same part
+// again. In the Mini App the frame holds no links, because the app's pages have the buttons.
+http::response render_frame_message(const gateway& app, player_host host, const reader& page_reader,
+    int status, std::string_view sentence, const std::optional<play_link>& link = {})
 {
     nlohmann::json data;
-    data["lang"] = seen_by.language;
+    data["lang"] = page_reader.language;
     data["style"] = app.pages.asset_path("site.css");
-    data["sentence"] = app.pages.text(seen_by.language, sentence);
-    data["leads_on"] = host == player_host::site;
+    data["sentence"] = app.pages.text(page_reader.language, sentence);
+    data["shows_links"] = host == player_host::site;
     if (link && host == player_host::site) {
         data["again"]["lesson_id"] = link->lesson_id;
         data["again"]["course_id"] = link->course_id;
         data["again"]["part"] = link->part;
     }
-    return http::response::html(status, app.pages.render_partial("player_message", data, seen_by));
+    return http::response::html(status, app.pages.render_partial("player_message", data, page_reader));
 }
 
 // Headers of a response to the frame: never cached, and only pages of this site may frame it (and Telegram
@@ -65,13 +65,14 @@ http::response with_frame_headers(const gateway& app, player_host host, http::re
 
 struct playback_result
 {
-    bool was_ready = false;                  // the link was valid and unused
-    bool is_open = false;                    // open, even while Boomstream is still restoring the buyer
+    bool was_ready = false; // the link was valid and unused
+    bool is_open = false;   // the student may watch; `url` is missing while the buyer is restored
     std::optional<play_link> session_link{}; // this session's link, in any state
     std::optional<base::secret> url{};       // where the video is
 };
 
-// Sends a link that has just been consumed on to the player. Nullopt: Boomstream is still restoring the buyer.
+// Returns the Boomstream URL for a link that has just been consumed, and records the view. Nullopt: the student has no
+// code for the video, because Boomstream is still restoring the buyer.
 std::optional<base::secret> open_video(db::transaction& tx, const gateway& app, play_link& link,
     const access_trail& trail, const media_part& part)
 {
@@ -87,8 +88,8 @@ std::optional<base::secret> open_video(db::transaction& tx, const gateway& app, 
     return base::secret(app.urls.player_url(video, code->second.expose()));
 }
 
-// In the minute since the link was made, the lesson may have been locked, or its video replaced. The player's reports and
-// repairs go by the link's video.
+// In the minute since the link was made, the lesson may have been locked, or its video replaced. So access is checked
+// again here, and the link is updated to the video that plays, for the player's later reports.
 playback_result redeem_play_link(db::transaction& tx, const gateway& app, const visitor& viewer,
     const std::string& id_hash, std::optional<bool> in_window)
 {
@@ -115,8 +116,8 @@ struct requested_playback
     std::optional<playback_result> for_frame{}; // the form was posted into the frame
 };
 
-// A crash before COMMIT leaves no link, and the student presses again. So they do after COMMIT, unless the site's page
-// shows the player with the link, which stays valid for a minute.
+// A crash before COMMIT leaves no link, and the student presses again. After COMMIT the link is valid for a minute: the
+// lesson's page shows the player with it, or the student presses again.
 async::task<requested_playback> request_playback(gateway& app, http::request& request, const visitor& viewer)
 {
     play_link link;
@@ -152,18 +153,19 @@ async::task<requested_playback> request_playback(gateway& app, http::request& re
                 prioritize_lesson(tx, by, viewer.user_id, link.course_id, link.lesson_id);
         }
         if (part != nullptr && chosen_secret) {
-            const auto consumed = consume_play_link(tx, viewer.session_id, id_hash, false);
-            // Else it is a replay.
+            const auto consumed = consume_play_link(tx, viewer.session_id, id_hash, /*in_window=*/false);
+            // If the secret belongs to an earlier link, the request is a replay and gets no video.
             result.was_ready = result.is_open = consumed && consumed->link_id == link.link_id;
             if (result.is_open)
                 result.url = open_video(tx, app, link, trail, *part);
         }
-        return requested_playback{
-            link, part != nullptr, chosen_secret ? std::optional(result) : std::nullopt};
+        return requested_playback{.link = link,
+            .is_unlocked = part != nullptr,
+            .for_frame = chosen_secret ? std::optional(result) : std::nullopt};
     });
 }
 
-http::response redirect_to_player(const gateway& app, player_host host, const reader& seen_by,
+http::response redirect_to_player(const gateway& app, player_host host, const reader& page_reader,
     const play_link& link, const base::secret& url)
 {
     if (host == player_host::site)
@@ -172,53 +174,53 @@ http::response redirect_to_player(const gateway& app, player_host host, const re
     if (!link.opens_window)
         return http::response::redirect(url.expose() + "&use_fullscreen_mode=0", 302);
     // Boomstream may admit only our domain. A browser that Telegram opens has no referrer until it has shown a page of ours.
-    auto page = render_frame_message(app, host, seen_by, 200, msg("Opening the video…"));
+    auto page = render_frame_message(app, host, page_reader, 200, msg("Opening the video…"));
     page.headers.set("Refresh", "0; url=" + url.expose());
     return page;
 }
 
 http::response respond_to_link(
-    const gateway& app, player_host host, const reader& seen_by, const playback_result& result)
+    const gateway& app, player_host host, const reader& page_reader, const playback_result& result)
 {
     if (result.url)
-        return redirect_to_player(app, host, seen_by, *result.session_link, *result.url);
+        return redirect_to_player(app, host, page_reader, *result.session_link, *result.url);
     if (result.is_open)
-        return render_frame_message(app, host, seen_by, 503,
+        return render_frame_message(app, host, page_reader, 503,
             msg("We are working on it. Please try again in a few seconds."), result.session_link);
     if (result.was_ready)
-        return render_frame_message(
-            app, host, seen_by, 403, msg("You no longer have access to this video."), result.session_link);
-    return render_frame_message(app, host, seen_by, 410, link_has_expired, result.session_link);
+        return render_frame_message(app, host, page_reader, 403,
+            msg("You no longer have access to this video."), result.session_link);
+    return render_frame_message(app, host, page_reader, 410, link_has_expired, result.session_link);
 }
 
 // A crash before COMMIT leaves the link unused. After a crash between COMMIT and the response, the link is
 // used up and the student presses "Watch" again. The same holds if the outcome of COMMIT is unknown.
 async::task<http::response> player_frame_response(
-    gateway& app, http::request& request, player_host host, const visitor* viewer, const reader& seen_by)
+    gateway& app, http::request& request, player_host host, const visitor* viewer, const reader& page_reader)
 {
-    // A link that is opened as its own page stays in the browser's history, so the student has to ask for that. A
-    // request without Sec-Fetch-Dest comes from an older browser.
+    // A link that is opened as its own page stays in the browser's history, so that is allowed only for a link that the
+    // student requested for a new window. A request without Sec-Fetch-Dest comes from an older browser.
     const auto shown_in = request.headers.get("Sec-Fetch-Dest");
     const auto in_window = shown_in ? std::optional(shown_in == "document") : std::nullopt;
     if (request.method != "GET" || (shown_in && shown_in != "iframe" && shown_in != "document"))
-        co_return app.pages.error_page(403, seen_by);
+        co_return app.pages.error_page(403, page_reader);
     const auto& id = request.path_parameters.at("secret_id");
     if (viewer == nullptr || id.size() != play_secret_length)
-        co_return render_frame_message(app, host, seen_by, 410, link_has_expired);
+        co_return render_frame_message(app, host, page_reader, 410, link_has_expired);
 
     try {
         const auto id_hash = base::sha256(id);
         const auto result = co_await app.db.transact(
             [&](db::transaction& tx) { return redeem_play_link(tx, app, *viewer, id_hash, in_window); });
         if (in_window == true && result.session_link && !result.session_link->opens_window)
-            co_return app.pages.error_page(403, seen_by);
-        co_return respond_to_link(app, host, seen_by, result);
+            co_return app.pages.error_page(403, page_reader);
+        co_return respond_to_link(app, host, page_reader, result);
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");
     }
     co_return render_frame_message(
-        app, host, seen_by, 503, msg("We are working on it. Please try again in a few seconds."));
+        app, host, page_reader, 503, msg("We are working on it. Please try again in a few seconds."));
 }
 
 } // namespace
@@ -258,9 +260,9 @@ async::task<http::response> app_watch_form(gateway& app, http::request& request,
 async::task<http::response> play_route(gateway& app, http::request& request)
 {
     const auto viewer = co_await find_viewer(app, request);
-    const auto seen_by = viewer ? reader_of(*viewer) : reader_of(request);
-    auto out =
-        co_await player_frame_response(app, request, player_host::site, viewer ? &*viewer : nullptr, seen_by);
+    const auto page_reader = viewer ? reader_of(*viewer) : reader_of(request);
+    auto out = co_await player_frame_response(
+        app, request, player_host::site, viewer ? &*viewer : nullptr, page_reader);
     co_return with_frame_headers(app, player_host::site, std::move(out));
 }
 
@@ -277,13 +279,13 @@ async::task<http::response> app_play_route(gateway& app, http::request& request)
         request.log.warning("the database is not available");
         is_database_down = true;
     }
-    const auto seen_by = viewer ? reader_of(*viewer) : reader_of(request);
+    const auto page_reader = viewer ? reader_of(*viewer) : reader_of(request);
     if (is_database_down)
         co_return with_frame_headers(app, player_host::app,
-            render_frame_message(app, player_host::app, seen_by, 503,
+            render_frame_message(app, player_host::app, page_reader, 503,
                 msg("We are working on it. Please try again in a few seconds.")));
-    auto out =
-        co_await player_frame_response(app, request, player_host::app, viewer ? &*viewer : nullptr, seen_by);
+    auto out = co_await player_frame_response(
+        app, request, player_host::app, viewer ? &*viewer : nullptr, page_reader);
     co_return with_frame_headers(app, player_host::app, std::move(out));
 }
 

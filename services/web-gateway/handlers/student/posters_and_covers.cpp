@@ -75,13 +75,14 @@ async::task<http::response> app_poster_route(gateway& app, http::request& reques
 
 std::string sign_poster_urls(const gateway& app, const base::uuid& user_id, std::string html)
 {
-    const auto before = "\"" + std::string(posters_prefix);
+    const auto url_start = "\"" + std::string(posters_prefix);
     const auto user = base::to_string(user_id);
-    for (auto position = html.find(before); position != std::string::npos;
-        position = html.find(before, position + 1))
+    for (auto position = html.find(url_start); position != std::string::npos;
+        position = html.find(url_start, position + 1))
     {
-        const auto id = html.substr(position + before.size(), uuid_size);
-        html.insert(position + before.size() + id.size(), "/" + user + "/" + poster_signature(app, id, user));
+        const auto id = html.substr(position + url_start.size(), uuid_size);
+        html.insert(
+            position + url_start.size() + id.size(), "/" + user + "/" + poster_signature(app, id, user));
         html.insert(position + 1, "/app");
     }
     return html;

@@ -1,4 +1,4 @@
-// "Refresh progress": a student's results in one course are read ahead of the regular sweep.
+// "Refresh progress": a student's results in one course are read from Stepik ahead of the regular sweep.
 #pragma once
 
 #include "domain/course.hpp"
@@ -19,7 +19,7 @@ struct refresh_request
 
 // If a check is already waiting, returns that check: a second one would make nothing faster. stepik-sync decides how
 // often Stepik may be asked. Throws `request_error`: course_not_found for a course that is not the student's,
-// no_stepik_account. Without `course_id` it only looks for new courses, and returns nullopt if it has asked nothing.
+// no_stepik_account. Without `course_id` it only looks for new courses, and returns nullopt if there is none to check.
 std::optional<refresh_request> refresh_progress(
     db::transaction& tx, const actor& by, const visitor& viewer, std::optional<std::int64_t> course_id);
 

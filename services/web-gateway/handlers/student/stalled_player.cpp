@@ -91,7 +91,8 @@ std::optional<stall_advice> explain_known_cause(const texts::localizer& tr, cons
             tr.text(msg(
                 "You have reached the device limit, so watch on a device that you have used before, or ask the author to allow more.")),
             stall_remedy::contact};
-    // A replaced video has no status. If it cannot be repaired, the student waits for its replacement.
+    // A student may still have the previous video of a replaced part, and that video has no status. If the repair has
+    // failed, explain the status of its replacement instead.
     if (video != nullptr && (found.is_unconfirmed || found.has_stalled_before)) {
         auto trail = found.lesson->trail;
         trail.media = {*video};
@@ -108,7 +109,8 @@ std::optional<stall_advice> explain_known_cause(const texts::localizer& tr, cons
     return std::nullopt;
 }
 
-// The window is recommended only when a repair has not helped. The video may also be playing without reports.
+// The advice when no cause is known. A new window is recommended only after a repair has not helped. The wording allows
+// for a video that does play, in a player that sends no reports.
 stall_advice suggest_remedy(const texts::localizer& tr, const stall_diagnosis& found)
 {
     if (found.has_stalled_before)

@@ -14,7 +14,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// A crash before COMMIT asks for nothing. After COMMIT, the form that is sent again asks for no second email.
+// A crash before COMMIT queues no email. Submitting the form again after COMMIT queues no second one.
 async::task<http::response> email_guest_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");

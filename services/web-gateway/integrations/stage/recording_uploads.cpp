@@ -41,8 +41,8 @@ std::vector<media_part> uploaded_part(
     return {out};
 }
 
-// A crash before COMMIT leaves an unused URL at Boomstream. A file that Boomstream has already, from a try whose end
-// is unknown, is not sent again.
+// A crash before COMMIT leaves an unused URL at Boomstream. If an earlier attempt has already delivered the file, it is
+// not sent again.
 async::task<void> begin_upload(
     gateway& app, const actor& by, std::int64_t course_id, base::uuid show_id, std::int64_t lesson_id)
 {
@@ -57,6 +57,7 @@ async::task<void> begin_upload(
         co_return;
     if (!view.api_key)
         throw upload_error("course_id", msg("This course has no Boomstream API key yet."));
+    // The video has no code yet. A placeholder is enough to check that the lesson can take it.
     if (plan_media_changes(view.media, uploaded_part(view.media, *params, "00000000")).first_refused())
         throw upload_error("lesson_id", msg("This lesson was not found in the course on Stepik."));
     auto upload_target = co_await app.checks.boomstream.find_file_by_title(*view.api_key, params->file_title);
@@ -83,7 +84,7 @@ void attach_upload(
     if (finish_upload(
             tx, upload, fits || is_attached ? upload_state::done : upload_state::not_attached, code) &&
         fits && !is_attached)
-        put_media(tx, by, course, rows, std::nullopt, false);
+        put_media(tx, by, course, rows, /*whole_lesson=*/std::nullopt, /*dry_run=*/false);
 }
 
 async::task<http::response> recording_upload_form(gateway& app, http::request& request, const visitor& viewer)
@@ -96,14 +97,14 @@ async::task<http::response> recording_upload_form(gateway& app, http::request& r
     submitted.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const auto back = "/admin/events/" + base::to_string(show_id) + "/live/recording";
-    const auto wrong =
+    const auto error_text =
         co_await catch_form_error_text(app.pages, viewer, begin_upload(app, by, id, show_id, lesson_id));
-    if (wrong.empty())
+    if (error_text.empty())
         co_return http::response::redirect(back + "#lesson");
     const page_translator tr(app.pages, viewer);
     const auto page =
-        app.pages.message_page(tr.text(msg("The recording was not sent")), wrong, back, tr.seen_by);
-    co_return app.pages.wrap_in_layout(page, {}, tr.seen_by, 422);
+        app.pages.message_page(tr.text(msg("The recording was not sent")), error_text, back, tr.page_reader);
+    co_return app.pages.wrap_in_layout(page, {}, tr.page_reader, 422);
 }
 
 async::task<http::response> recording_upload_route(gateway& app, api_call& call)
@@ -134,14 +135,14 @@ async::task<void> poll_uploads(gateway& app)
     const auto key = view.api_key.value_or(base::secret());
     const auto file = co_await app.checks.boomstream.find_file_by_title(key, upload->file_title);
     // A course without a subscription gets one with the video.
-    std::optional<credential_problem> not_subscribed;
+    std::optional<credential_problem> subscription_problem;
     if (file.is_processed && view.media.default_subscription)
-        not_subscribed =
+        subscription_problem =
             co_await app.checks.boomstream.add_video(key, *view.media.default_subscription, file.code);
     co_await app.db.transact([&](db::transaction& tx) {
         if (file.is_processed &&
-            (not_subscribed != credential_problem::boomstream_unavailable || upload->is_given_up))
-            attach_upload(tx, *upload, file.code, !not_subscribed);
+            (subscription_problem != credential_problem::boomstream_unavailable || upload->is_given_up))
+            attach_upload(tx, *upload, file.code, !subscription_problem);
         else if (upload->is_given_up || (upload->is_overdue && !file.error && file.code.empty()))
             finish_upload(tx, *upload,
                 file.code.empty() ? upload_state::not_arrived : upload_state::not_processed, std::nullopt);
@@ -155,7 +156,8 @@ void register_recording_uploads(gateway& app, integrations& registry)
     registry.routes.push_back({"POST", "/admin/courses/{course_id}/media/upload",
         with_staff_auth(app, right::course, recording_upload_form)});
     registry.routes.push_back({"POST", "/v1/courses/{course_id}/uploads",
-        with_api_auth(app, {api_scope::courses, access_level::course_staff, true, right::course},
+        with_api_auth(app,
+            {api_scope::courses, access_level::course_staff, /*has_external_effects=*/true, right::course},
             recording_upload_route)});
     registry.timers.push_back({upload_check_is_due, "uploads", [&app] { return poll_uploads(app); }});
 }

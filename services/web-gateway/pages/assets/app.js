@@ -17,7 +17,7 @@ let currentPath = null; // null: a message is shown instead of a view
 let navigationId = 0; // counts views, so that a response that comes late is dropped
 let olderAccount = telegram.savedState.olderAccount ?? ''; // where a new user links an older account; empty for all others
 let stepikUrl = telegram.savedState.stepikUrl ?? ''; // signs in with Stepik in the browser, and leads back to Telegram
-let isLinking = false; // the user has gone to one of these two
+let isLinking = false; // the user has opened one of these two URLs
 let pendingStep = null; // see runPendingStep()
 let fullscreenElement = null;
 
@@ -70,7 +70,7 @@ async function signIn() {
 
 window.miniApp = { request, show: navigate, refresh: live.refresh, setFullscreen, syncButtons, token: () => token };
 
-// A module runs once. The event tells the modules that already run that the view has changed.
+// An ES module is evaluated only once, so the event tells those already loaded that the view has changed.
 function runScripts() {
   document.dispatchEvent(new Event('part-shown'));
   for (const { href } of main.querySelectorAll('link[rel=modulepreload]')) import(href).catch(() => {}); // pages work without
@@ -89,7 +89,7 @@ function setFullscreen(element) {
   if (currentPath !== null) syncButtons();
 }
 
-// For Telegram's own buttons: the player has not asked for it, and has to be told.
+// Called when one of Telegram's own buttons ends full screen. The player does not know of that, so an event tells it.
 function leaveFullscreen() {
   fullscreenElement?.dispatchEvent(new Event('fullscreen-left'));
   setFullscreen(null);
@@ -142,7 +142,7 @@ function handleError(error, again) {
   if (!(error instanceof Refused)) {
     showMessage(cloneTemplate('unreachable'));
     main.querySelector('[data-again]').addEventListener('click', again, { once: true });
-  } else if (error.status === 401 && isLinking) { // Telegram opens the older account now
+  } else if (error.status === 401 && isLinking) { // the Telegram ID was linked to the older account, so sign in again
     isLinking = false;
     currentPath = null;
     init();
@@ -153,7 +153,7 @@ function handleError(error, again) {
 // ---- Views ----
 
 const appUrlOf = (path) => `/app${isHome(path) ? path.slice(home.length) : path}`;
-// A free lesson is the same for everybody, so the app shows the middle of the site's own page.
+// A free lesson is the same for everybody, so the app shows the <main> of the site's own page.
 const isFree = (path) => /^\/free\/\d+\/\d+$/.test(path.split(/[?#]/)[0]);
 const fragmentUrlOf = (path) => (isFree(path) ? path : `/app/parts${path}`);
 
@@ -238,7 +238,8 @@ function runPendingStep() {
   if (Date.now() < mine.until && !mine.step()) pendingStep ??= mine;
 }
 
-// An invoice, a certificate's PDF: the link that a form has asked for.
+// Opens the link that a submitted form has produced, such as an invoice or a certificate's PDF. False: it is not there
+// yet.
 function openRequestedLink() {
   const link = main.querySelector('a[data-now]');
   link?.click();
@@ -252,7 +253,8 @@ function playPart(part) {
   return form !== null || main.querySelector('iframe.player') !== null;
 }
 
-// From the paid order to its first video: on that page, in its lesson, or by way of the course's list.
+// Returns a step for waitFor() that plays the first video of a paid order. It follows links from the order's page to
+// the lesson, if need be through the course's list.
 function playBought() {
   let course = '';
   return () => {
@@ -278,11 +280,11 @@ telegram.on('invoice_closed', ({ status }) => {
 
 // ---- Telegram's main button ----
 
-// Telegram's main button does what the first button of the view does. It takes no room from a video.
+// Telegram's main button does what the first button of the view does. It is hidden while a video is shown.
 function updateMainButton(isBusy = false) {
   const first = !fullscreenElement && !main.querySelector('.playback') && main.querySelector(`.now .button:not(.plain),
     [data-needs-window] .part:has([data-next]) .window-offer button, html:not([data-needs-window]) [data-next] button, .turn form.poster button, .check button`);
-  telegram.mainButton(first ? { text: first.textContent.trim(), does: () => first.click() } : null, isBusy);
+  telegram.mainButton(first ? { text: first.textContent.trim(), callback: () => first.click() } : null, isBusy);
 }
 
 // ---- Links and forms ----
@@ -379,7 +381,7 @@ async function submitForm(form, pressed) {
   await live.refresh(); // the result appears in the current view
 }
 
-// player.js takes the forms that start a player in this view.
+// For a "Watch" form whose video is in another view. player.js handles those of the current view.
 async function playOnOtherView(form) {
   if (await navigate(form.dataset.view)) playPart(form.elements.part.value);
 }
@@ -388,7 +390,7 @@ async function openWindow(form) {
   const response = await fetchOrThrow(`/app${new URL(form.action).pathname}`, [...new FormData(form), ['window', '1']]);
   const { url } = await response.json();
   if (url) telegram.openExternalLink(new URL(url, window.location.origin));
-  else await live.refresh(); // that says why
+  else await live.refresh(); // the refreshed view says why the lesson is locked
 }
 
 // ---- Startup ----

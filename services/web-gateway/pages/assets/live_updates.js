@@ -52,9 +52,9 @@ function restoreToggles() {
 }
 
 const keyOf = (node) => node.id || node.dataset?.lesson || node.getAttribute?.('aria-labelledby') || '';
-const isLock = (node) => node.matches?.('.unlock'); // the server knows no lock, and animateUnlock() removes it
+const isLock = (node) => node.matches?.('.unlock'); // the animated padlock, which only animateUnlock() adds and removes
 const isSameNode = (one, other) => one.nodeName === other.nodeName && keyOf(one) === keyOf(other) && !isLock(one);
-// Nothing that is open folds by itself, and what the reader has chosen stays.
+// An update never collapses an open <details>, nor changes one that the reader has toggled.
 const isUserControlled = (node, name) => name === 'open' && (node.open || chosen.has(node.id));
 
 // A form with unsent input is preserved until it is submitted.
@@ -78,8 +78,8 @@ function morph(old, now) {
   morphChildren(old, now);
 }
 
-// A frame restarts when it is moved. So the elements around a player stay where they are, as long as `now` offers its
-// video, and only what is between them is updated.
+// An iframe reloads when it is moved in the DOM. So the elements around a player stay where they are, as long as `now`
+// offers its video, and only what is between them is updated.
 const isPlayer = (node) => node.matches?.('.playback');
 const offersVideo = (node) => node.matches?.('.playback, .player:not(.closed)');
 const isCounterpart = (kept, child) => (isPlayer(kept) ? offersVideo(child)
@@ -265,15 +265,15 @@ async function openStream() {
   try {
     const age = Math.max(1, Math.ceil((lastMessageAt - requestedAt) / 1000));
     const response = await page.ask(`${page.stream}?age=${age}`, { signal: mine.signal });
-    if (!response.ok) scheduleRefresh(); // that says why
+    if (!response.ok) scheduleRefresh(); // the refresh shows the error
     const reader = response.ok && response.body.pipeThrough(new TextDecoderStream()).getReader();
-    for (let suspend = ''; reader;) {
+    for (let unfinishedLine = ''; reader;) {
       const { value, done } = await reader.read();
       if (done) break;
       lastMessageAt = Date.now();
       isLive = true;
-      const lines = (suspend + value).split('\n');
-      suspend = lines.pop();
+      const lines = (unfinishedLine + value).split('\n');
+      unfinishedLine = lines.pop();
       for (const line of lines) {
         if (line.startsWith('retry: ')) reconnectJitter = Number(line.slice(7));
         if (line === 'event: changed') scheduleRefresh();
@@ -309,8 +309,9 @@ function tick() {
   }
 }
 
-// Keeps `part` up to date. from(): where it comes from, alone or in a page that names it (data-from); null while it shows
-// something else. ask: as fetch. refused(answer): the reader may not see it any more. changed(): something is different.
+// Keeps the element `part` up to date, and listens for changes at the URL `stream`. from() returns the URL of its
+// fragment, or of a page that contains it (data-from), or null to pause updates. ask() is like fetch().
+// refused(response) is called on a 4xx status or a redirect, and changed() after each update.
 export function keepUpdated(what) {
   page = what;
   nextRefreshAt = Date.now() + 15_000;

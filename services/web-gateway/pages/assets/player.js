@@ -26,7 +26,8 @@ const post = (url, fields, options) => fetch(url, { method: 'POST', body: new UR
 const pause = (delay) => new Promise((resolve) => { setTimeout(resolve, delay); });
 const randomHex = (bytes) => Array.from(crypto.getRandomValues(new Uint8Array(bytes)), (byte) => byte.toString(16).padStart(2, '0')).join('');
 
-// A browser that has needed the player's own window gets that offer beside each poster, until a frame has played.
+// Once the video has needed a separate window in this browser, each poster offers that window, until a video plays in
+// an iframe.
 const needsWindow = () => 'needsWindow' in document.documentElement.dataset;
 function setNeedsWindow(isNeeded) {
   document.documentElement.toggleAttribute('data-needs-window', isNeeded);
@@ -114,7 +115,7 @@ class Help {
   #timer = 0;
   #isOver = false;
   #diagnosis = {}; // the site's last answer, or what this page has seen
-  #hasLeft = false; // for the window
+  #hasLeft = false; // the student has opened the video in a separate window
   isLoaded = false; // the player has a video, so the browser may only have blocked autoplay
 
   constructor(box, link) {
@@ -133,7 +134,7 @@ class Help {
     this.#timer = setTimeout(() => (this.link ? this.#diagnose() : this.#show()), startTimeout);
   }
 
-  // This page knows why no player has come.
+  // Shows a cause that the page has detected itself, such as a lost connection.
   fail(sentence) {
     this.#stop();
     this.#diagnosis = { sentence, remedy: 'retry', is_failure: true };
@@ -175,7 +176,8 @@ class Help {
     this.#diagnosis = response ? answer ?? {} : { sentence: this.note.dataset.saysOffline, remedy: 'retry', is_failure: true };
     this.#show();
     if (response?.status === 202 && polls < maxPolls) this.#timer = setTimeout(() => this.#diagnose(polls + 1), retryDelay);
-    else if (!response || answer?.lacks_devices) this.#timer = setTimeout(() => this.#diagnose(), startTimeout); // until that ends
+    // Poll until the network or a device is available.
+    else if (!response || answer?.lacks_devices) this.#timer = setTimeout(() => this.#diagnose(), startTimeout);
   }
 
   #chooseAdvice() {
@@ -197,7 +199,8 @@ class Help {
     this.note.classList.toggle('error', Boolean(this.#diagnosis.is_failure));
     for (const button of this.box.querySelectorAll('button, .button')) button.classList.toggle('plain', !(remedy in button.dataset));
     this.box.querySelector(`[data-${remedy}]`).hidden = false;
-    if (bottom > 0 && top < window.innerHeight) this.box.parentElement.scrollIntoView({ block: 'nearest' }); // else they read on
+    // Not if the reader has scrolled away.
+    if (bottom > 0 && top < window.innerHeight) this.box.parentElement.scrollIntoView({ block: 'nearest' });
   }
 }
 
@@ -265,14 +268,15 @@ class Player {
     await this.#send();
   }
 
-  // The player has left the page. The Mini App shows another view by now, which may name the position.
+  // The player was removed from the page. After the last report the Mini App refreshes its view, which may show the
+  // resume position.
   async close() {
     this.help.withdraw();
     await this.report();
     if (this.#meter.played > 0) window.miniApp?.refresh();
   }
 
-  // The phone was turned. The page is laid out again, and the browser may have scrolled the picture away.
+  // The phone was rotated. The page is laid out again, and the browser may have scrolled the picture away.
   keepInView() {
     const { top, bottom } = this.box.getBoundingClientRect();
     const isHelpSeen = !this.help.box.hidden && bottom > 0 && top < window.innerHeight;
@@ -345,7 +349,8 @@ function startPlayer(place, form) {
   window.miniApp?.syncButtons();
 }
 
-// A video on another page of the site. That page starts it, as soon as it has been read that far.
+// A video on another page of the site is named in that page's URL fragment. syncPlayers() starts it once its poster is
+// parsed.
 const wantedPart = () => /^#play-(\d+)$/.exec(window.location.hash)?.[1];
 function playOnOtherPage(form) {
   window.location.assign(`${form.dataset.view}#play-${form.elements.part.value}`);
@@ -381,7 +386,8 @@ document.addEventListener('submit', async (event) => {
   event.stopPropagation();
   if (!place) (navigator.onLine ? playOnOtherPage : sayOffline)(form);
   else if (place === form) {
-    if (submitter || !needsWindow()) startPlayer(place, form); // else the frame would only spend an activation
+    // An iframe that fails would still use up one of the student's devices.
+    if (submitter || !needsWindow()) startPlayer(place, form);
   } else if (!place.ariaBusy) {
     place.ariaBusy = 'true';
     await players.get(place).help.repair();

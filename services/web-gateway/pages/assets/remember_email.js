@@ -1,5 +1,5 @@
-// Telegram gives us no email address. So the one typed on the sign-in page waits in this tab, for the page that the person
-// returns to. Without this script, that page asks for it.
+// Telegram gives us no email address. So the address typed on the sign-in page is kept in sessionStorage, for the page
+// that the person returns to after signing in. Without this script, that page asks for it.
 document.querySelector('[data-takes-receipt]').addEventListener('click', () => {
   const address = document.querySelector('#address').value.trim();
   try {

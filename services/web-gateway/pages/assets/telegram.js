@@ -62,12 +62,12 @@ export function saveSessionToken(token) {
 const inFrame = window.parent !== window;
 const listeners = new Map(); // event name -> listeners
 
-export function on(event, does) {
-  listeners.set(event, [...(listeners.get(event) ?? []), does]);
+export function on(event, callback) {
+  listeners.set(event, [...(listeners.get(event) ?? []), callback]);
 }
 
 function receive(event, data) {
-  for (const does of listeners.get(event) ?? []) does(data ?? {});
+  for (const callback of listeners.get(event) ?? []) callback(data ?? {});
 }
 
 export function post(event, data = '') {
@@ -186,21 +186,21 @@ let onBackPressed = () => {};
 let onMainPressed = () => {};
 let main = null;
 
-export function backButton(does) {
-  onBackPressed = does ?? (() => {});
-  if (isAtLeast('6.1')) post('web_app_setup_back_button', { is_visible: does !== null });
+export function backButton(callback) {
+  onBackPressed = callback ?? (() => {});
+  if (isAtLeast('6.1')) post('web_app_setup_back_button', { is_visible: callback !== null });
 }
 
-// `button`: { text, does }, or nothing to hide it.
+// `button`: { text, callback }, or nothing to hide it.
 export function mainButton(button, isBusy = false) {
   main = button;
-  onMainPressed = button?.does ?? (() => {});
+  onMainPressed = button?.callback ?? (() => {});
   post('web_app_setup_main_button', button
     ? { is_visible: true, is_active: !isBusy, is_progress_visible: isBusy, text: button.text, ...buttonColours }
     : { is_visible: false });
 }
 
-// Older clients keep their header, and so does one that responds with fullscreen_failed.
+// Older clients keep their header, and so callback one that responds with fullscreen_failed.
 export function setFullscreen(isOn) {
   if (isAtLeast('8.0')) post(isOn ? 'web_app_request_fullscreen' : 'web_app_exit_fullscreen');
 }

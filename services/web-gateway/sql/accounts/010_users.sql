@@ -66,8 +66,9 @@ begin
         accounts.search_patterns(query, 3, tolerance), accounts.search_patterns(query, 4, tolerance));
 end $$;
 
--- The planner inlines this. `is_one_word` says that `second` is null; a kept plan has it as a constant, and `terms` as a
--- parameter. IS NOT FALSE hides a condition from the index.
+-- Whether the key matches all terms. The planner inlines this function. `is_one_word` says that `terms.second` is null:
+-- a cached plan has it as a constant, while `terms` stays a parameter. IS NOT FALSE keeps the planner from using the
+-- index for that condition.
 create or replace function matches_terms(key text, terms search_terms, is_one_word boolean) returns boolean
 language sql immutable parallel safe
 return key like any ((terms).first) and (is_one_word or key like any ((terms).second))

@@ -54,7 +54,7 @@ create or replace view v_staff_permissions as
 
 create or replace function sync_member_role() returns trigger language plpgsql as $$
 begin
-    -- Of two changes to one person's teams, the second sees the first.
+    -- Lock the user, so that concurrent changes to their teams are serialized.
     perform from accounts.users where id = coalesce(new.user_id, old.user_id) for no key update;
     if tg_op = 'INSERT' then
         insert into accounts.user_roles (user_id, role) values (new.user_id, 'member') on conflict do nothing;
@@ -66,7 +66,8 @@ begin
 end $$;
 create or replace trigger sync_member_role after insert or delete on team_members for each row execute function sync_member_role();
 
--- As site::parse_team_rights reads them. In plpgsql, so that the statement which begins every request plans none of this.
+-- A person's team permissions as "<course ID>:<permission>", for site::parse_team_rights. In plpgsql, so that the
+-- session lookup, which runs for every request, does not have to plan this query.
 create or replace function teams_of(person uuid) returns text[] language plpgsql stable as $$
 begin
     return array(select m.course_id || ':' || one from accounts.v_team_members m, unnest(m.permissions || '{member}') one

@@ -3,8 +3,9 @@
 -- Functions here read views of other schemas, which may be migrated later.
 set local check_function_bodies = off;
 
--- Published: accounts without a Stepik ID, and among whose students each may be looked for. The accounts that an
--- author has made are of that author's courses, all others of any. Staff say themselves who they are on Stepik.
+-- Published: accounts without a Stepik ID, and the courses in which stepik-sync may search for their email. An account
+-- that an author created is searched in that author's courses, any other in all courses. Staff are left out: they link
+-- Stepik themselves.
 create or replace view v_without_stepik as
     select u.id as user_id, u.email, u.updated_at,
         coalesce(u.created_by, '') not like 'user/%'
@@ -38,7 +39,7 @@ create or replace function author_course_scope(actor text) returns bigint[] lang
     select array(select course_id from accounts.user_roles where 'user/' || user_id = actor and role = 'author' order by 1)
     where accounts.acts_as_author(actor) $$;
 
--- In plpgsql, so that only the rows that need it pay for it.
+-- Whether the person has one of the author's courses. In plpgsql, so that the query is planned only if a row needs it.
 create or replace function is_student_of_author(author text, person uuid) returns boolean language plpgsql stable as $$
 begin
     return exists (select from accounts.courses_of_student(person) c where c.course_id = any (accounts.author_course_scope(author)));
@@ -62,7 +63,7 @@ language sql stable as $$
         -- Without OFFSET, one account that is not enrolled would make PostgreSQL hash all unlocks of the courses.
         or exists (select from accounts.v_unlocks k where k.user_id = u.id and k.course_id = any (courses)
             and k.entitled_by is null and k.request_id is null offset 0)
-        -- A null would not skip the function, whose time would reveal a hidden account.
+        -- Without IS TRUE, a null would not short-circuit, and the function's run time would reveal a hidden account.
         or ((u.created_by = creator or u.guest_course_ids && courses) is true and accounts.creator_has_access(u))) $$;
 
 -- Those of `people` who are in the scope. Any daemon may call it, to link names (libs/site's contact_links.hpp).
@@ -140,7 +141,8 @@ returns setof users language sql stable as $$
         and u.id <> all (array(select t.user_id from accounts.v_test_accounts t)) $$;
 
 -- Courses in which the person learns, has earned a video by learning, or has bought something. What others only gave
--- doesn't count: with an invitation an author could else keep the student's own author from helping.
+-- doesn't count: otherwise any author could, by an invitation, take away the own author's right to restore the
+-- student's access.
 create or replace function courses_of_student(person uuid) returns table (course_id bigint) language sql stable as $$
     select e.course_id from accounts.v_user_enrollments e where e.user_id = person
     union select k.course_id from accounts.v_stepik_unlocks k where k.user_id = person
@@ -212,13 +214,13 @@ create or replace view import_summaries as
             count(u.id) as people, count(u.stepik_user_id) as linked
         from import_rows r left join users u on lower(u.email) = lower(r.email) and u.created_by = 'user/' || i.user_id
             and r.outcome in ('created', 'filled', 'known') and i.state <> 'previewed'
-            -- The case keeps the planner from asking this of all accounts.
+            -- The CASE is always true. It keeps the planner from calling the function for all accounts before the join.
             and case when r.line is not null then creator_has_access(u) end
         where r.import_id = i.import_id) counted;
 
--- Whether a session or link that `lender` issued still opens the account. An author's does until the account has a
--- role or a course of somebody else's. In plpgsql, so that the statement which begins every request plans none of
--- this.
+-- Whether a session or link that `lender` issued still opens the account. An author's does until the account has a role
+-- or a course of somebody else's. In plpgsql, so that the session lookup, which runs for every request, does not have
+-- to plan this query.
 create or replace function may_issue_sign_in(lender text, person uuid) returns boolean language plpgsql stable as $$
 begin
     return not accounts.is_only_author(lender)

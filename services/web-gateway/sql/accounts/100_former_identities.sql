@@ -86,8 +86,8 @@ create or replace trigger inherit_sender_blocks after insert on user_roles for e
 -- The next functions read views of schemas that are migrated later.
 set local check_function_bodies = off;
 
--- In the form of retained_restrictions. An expiry after the course's own is a favor, and is not passed on. The
--- lesson 0 stands for a closed course.
+-- The restrictions that a person's next account inherits, as rows of retained_restrictions. An expiry after the
+-- course's own is a favor, and is not passed on. The lesson 0 stands for a closed course.
 create or replace function restrictions_of(person uuid) returns table (course_id bigint, lesson_id bigint, access_until timestamptz)
 language sql stable as $$
     select d.course_id, d.lesson_id, null::timestamptz

@@ -17,7 +17,8 @@ create or replace view v_stepik_unlocks as
         and (k.user_id = l.user_id or k.is_sent and (k.unlocked_at <= l.unlinked_at
             or l.user_id = (select merged_into from users where id = k.user_id)));
 
--- Published: all that count for an account. Its unsent ones count for no other.
+-- Published: all unlocks that count for an account. One that is not `is_sent` counts only for the account that recorded
+-- it.
 create or replace view v_unlocks as
     select * from v_stepik_unlocks
     union all

@@ -14,7 +14,8 @@ create or replace view course_probes as
            or (tested.stepik_secret_hmac, tested.boomstream_key_hmac) = (c.stepik_secret_hmac, c.boomstream_key_hmac)
         order by p.course_id = c.course_id desc, p.awaits_videos, p.finished_at desc nulls last limit 1) p;
 
--- The connection tests that are to run. The test's subscriptions make a video need a code, so it waits for videos that do anyway.
+-- The connection tests that are to run. A video that is added to the test's subscriptions can be played only with a
+-- code, so a test that `awaits_videos` is due once the course has two videos that are in a subscription anyway.
 create or replace view due_probes as
     select course_id from probes p join courses c using (course_id)
     where coalesce(due_at <= now(), awaits_videos and not exists (select from accounts.v_boomstream_pause)
@@ -39,7 +40,7 @@ create or replace view v_lesson_media as
 
 create or replace view v_video_moves as select course_id, from_lesson_id, to_lesson_id, moved_at from video_moves;
 
--- Each deleted lesson whose video plays in another one. courses/lesson_successor.hpp says the same of a syllabus.
+-- Each deleted lesson whose video plays in another one. courses/lesson_successor.hpp has the same rule in C++.
 create or replace view v_lesson_successors as
     select m.course_id, s.lesson_id, min(m.lesson_id) as successor_id
     from lesson_media m cross join unnest(m.former_lesson_ids) f (lesson_id)
@@ -212,8 +213,9 @@ create or replace view courses_needing_tokens as
     select course_id from courses left join learning.v_course_health using (course_id)
     where state = 'connected' and last_good_sweep_at is null;
 
--- The failed attempts that amount to a problem: those of the last five students on one video, or in one course. An attempt
--- has failed after a minute. A video that Boomstream has reported as broken has a problem of its own.
+-- The failed playback attempts that amount to a problem: at least five students have failed on one video, or in one
+-- course since its last successful playback. An attempt has failed after a minute. A video that Boomstream has reported
+-- as broken has a problem of its own.
 create or replace view failing_playback as
     with failed as (
         select course_id, boom_media, lesson_id, user_id, started_at, left_for_window,
@@ -243,7 +245,8 @@ create or replace view v_problems as
         from learning.v_structure s where (s.course_id, s.lesson_id) = (p.course_id, p.lesson_id)), '; '), 300), null
     from lesson_problems p join courses c using (course_id)
     where course_id not in (table v_ended_courses) and (c.state = 'connected' or p.students > 0)
-      and not (kind like 'video\_%' and course_id in (table courses_missing_subscription)) -- that is the cause of all
+      -- The missing subscription is reported instead.
+      and not (kind like 'video\_%' and course_id in (table courses_missing_subscription))
     group by kind, course_id
     union all
     select case when course_id in (select course_id from player_statuses) and not bool_and(left_for_window)

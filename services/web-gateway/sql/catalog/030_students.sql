@@ -96,7 +96,8 @@ create or replace view accounts.v_watched_lessons as
     group by w.user_id, w.course_id, w.lesson_id
     having count(*) = (select count(*) from lesson_media m where m.course_id = w.course_id and m.lesson_id = w.lesson_id);
 
--- The count of courses/progress.hpp, for lists. `enrolled_as` is the Stepik ID of the person's enrollment, or null.
+-- A student's progress as courses/progress.hpp counts it, in SQL for lists of students. `enrolled_as` is the Stepik ID
+-- of the person's enrollment, or null.
 create or replace function accounts.course_progress(course bigint, person uuid, enrolled_as bigint)
 returns table (passed integer, lessons integer, next_lesson text) language sql stable as $$
     select (count(*) filter (where is_done))::int, count(*)::int,

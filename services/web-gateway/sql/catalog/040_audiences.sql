@@ -83,7 +83,8 @@ create or replace view accounts.v_own_audiences as
     from learning.v_structure, unnest('{passed, unpassed, stopped_at}'::text[]) kind
     where not is_removed and gradable_steps > 0;
 
--- Enrolled students whose access has not ended. With ">" the planner would expect to lose two rows in three.
+-- Enrolled students whose access has not ended. The `greatest(…) <> now()` means `until > now()`. Written with ">", the
+-- planner would estimate that only a third of the rows match.
 create or replace view accounts.current_enrollments as
     select * from accounts.v_user_enrollments
     where not is_teacher and left_at is null and greatest(coalesce(until, 'infinity'), now()) <> now()

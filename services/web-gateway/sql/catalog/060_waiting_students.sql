@@ -4,7 +4,7 @@
 -- explain the row, if we can think of one. Only these rows are read, but there may be many: readers use the stored
 -- waiting_counts.
 create or replace view missing_videos as
-    -- Its code does not play.
+    -- The student's code does not play the video yet.
     select v.course_id, v.lesson_id, v.user_id, m.boom_media, v.since, true as has_grant, v.is_queued, v.error,
         case when v.course_id in (table courses_missing_subscription) then 'subscription_gone'
              when s.status not in ('ready', 'not_checked') then 'video_' || s.status
@@ -54,9 +54,9 @@ create or replace view missing_videos as
     where coalesce((select reason = 'not_passed' from access.v_lesson_decision d
         where (d.user_id, d.course_id, d.lesson_id) = (e.user_id, p.course_id, p.lesson_id)), true);
 
--- The same rows, judged. After five minutes a row is `queued` or `overdue`. `kind` is its problem: the likely one if the course
--- reports that now, and otherwise 'videos_waiting' once it is overdue, or has had an error after two minutes. So no exception
--- in a cause can hide a student.
+-- The rows of missing_videos with their state. After five minutes a row is `queued` or `overdue`. `kind` is its
+-- problem: the likely one if the course reports that now, and otherwise 'videos_waiting' once it is overdue, or has had
+-- an error after two minutes. So no exception in a cause can hide a student.
 create or replace view waiting_students as
     select course_id, lesson_id, user_id, boom_media, since, has_grant, error, judged.state,
         case when (course_id, likely_kind) in (select coalesce(p.course_id, c.course_id), p.kind
@@ -69,8 +69,8 @@ create or replace view waiting_students as
     where coalesce(c.access_until > now(), true) or exists (select from accounts.student_expiries own
         where (own.user_id, own.course_id) = (v.user_id, v.course_id) and own.access_until > now());
 
--- The result of the main job in each running course, and in each paused or archived one with earned videos. A video counts
--- once for each student who has earned it.
+-- How many earned videos are ready to play, in each running course, and in each paused or archived one with earned
+-- videos. A video counts once for each student who has earned it.
 create or replace view v_course_readiness as
     select course_id, coalesce(nullif(title, ''), course_id::text) as course_title, greatest(v.earned + w.without_grant, w.videos) as earned,
            greatest(least(v.ready, v.earned + w.without_grant - w.videos) - (select coalesce(sum(buyers), 0)
@@ -93,7 +93,7 @@ create or replace view v_course_readiness as
         from waiting_counts w where w.course_id = c.course_id) w
     where (state = 'connected' or v.earned + w.videos > 0) and course_id not in (table v_ended_courses);
 
--- The students behind the problems of the main job. A student may have several rows.
+-- The students whom each problem with unlocking videos affects. A student may have several rows.
 create or replace view problem_students as
     select kind, course_id, user_id from (select distinct kind, course_id from v_open_problems) p -- so that other kinds skip the view
     cross join lateral (select user_id from waiting_students w where (w.course_id, w.kind) = (p.course_id, p.kind) offset 0) w

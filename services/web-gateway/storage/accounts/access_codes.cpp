@@ -15,13 +15,15 @@ constexpr db::statement select_has_code{"accounts.select_has_code",
     "select 1 from accounts.users where id = $1 and initial_code_hmac is not null"
     " and coalesce(initial_code_expires_at > now(), true)"};
 
-// The newest first: a code that its creator chose opens that account, and is no guess at an older one.
+// Newest account first: if an author has created a duplicate with a code of their choice, that code opens the
+// duplicate, and so cannot be used to guess an older account's code. The outer join returns one row even for an unknown
+// email, so the caller does the same work.
 constexpr db::statement select_access_codes{"accounts.select_access_codes", R"(
-    select u.id, coalesce(u.initial_code_hmac, '') as kept from (select) one left join accounts.users u
+    select u.id, coalesce(u.initial_code_hmac, '') as code_hmac from (select) one left join accounts.users u
       on lower(u.email) = lower($1) and coalesce(u.initial_code_expires_at > now(), true) order by u.id desc)"};
 
 // Courses with the same authors count as one.
-constexpr db::statement select_needs_more{"accounts.select_needs_more", R"(
+constexpr db::statement select_needs_extra_verification{"accounts.select_needs_extra_verification", R"(
     with me as (select id, created_by from accounts.users where id = $1),
       theirs as (select course_id from accounts.courses_of_student($1))
     select exists (select from accounts.user_roles r join me on r.user_id = me.id)
@@ -52,8 +54,8 @@ bool verify_access_code(const base::keyring& keys, const base::uuid& user_id, co
 {
     static const std::string dummy_hmac(32, '\0');
     const auto& expected = stored_hmac.empty() ? dummy_hmac : stored_hmac;
-    const bool is_own = base::equal_in_constant_time(access_code_hmac(keys, user_id, entered), expected);
-    return !stored_hmac.empty() && is_own;
+    const bool is_correct = base::equal_in_constant_time(access_code_hmac(keys, user_id, entered), expected);
+    return !stored_hmac.empty() && is_correct;
 }
 
 std::optional<base::uuid> find_user_by_access_code(
@@ -61,7 +63,7 @@ std::optional<base::uuid> find_user_by_access_code(
 {
     for (const auto& r : tx.exec(select_access_codes, email)) {
         const auto id = db::get_optional<base::uuid>(r, "id");
-        if (verify_access_code(keys, id.value_or(base::uuid{}), entered, db::get_bytes(r, "kept")))
+        if (verify_access_code(keys, id.value_or(base::uuid{}), entered, db::get_bytes(r, "code_hmac")))
             return id;
     }
     return std::nullopt;
@@ -80,7 +82,7 @@ bool lock_access_code_if_current(
 
 bool needs_extra_verification(db::transaction& tx, const base::uuid& user_id)
 {
-    return db::get<bool>(tx.exec(select_needs_more, user_id)[0], "needs_more");
+    return db::get<bool>(tx.exec(select_needs_extra_verification, user_id)[0], "needs_more");
 }
 
 void revoke_access_code(db::transaction& tx, const base::uuid& user_id)

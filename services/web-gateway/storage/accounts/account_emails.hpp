@@ -27,7 +27,7 @@ enum class account_email_kind
     email_changed,
     email_unconfirmed,
     restore_access,
-    ways_in_changed, // the changes are the token; only storage/accounts/security_alerts writes it
+    ways_in_changed, // its secret is the list of changes; only storage/accounts/security_alerts writes it
     invitation,      // queued with its subject and text (handlers/people/invitation_emails.hpp)
 };
 BOOST_DESCRIBE_ENUM(account_email_kind, password_link, email_link, sign_in_link, email_sign_in, telegram_code,

@@ -42,7 +42,7 @@ constexpr db::statement delete_keys_of{
 
 constexpr db::statement select_owner{"accounts.select_owner", R"(
     select k.key_id, k.scopes, u.*,
-      k.last_used_at is null or k.last_used_at < statement_timestamp() - interval '5 minutes' as news
+      k.last_used_at is null or k.last_used_at < statement_timestamp() - interval '5 minutes' as should_record_use
     from accounts.api_keys k join accounts.known_people u using (user_id)
     where k.key_hash = $1 and (k.expires_at is null or k.expires_at > statement_timestamp()))"};
 
@@ -126,7 +126,7 @@ std::optional<api_key_owner> find_api_key(db::transaction& tx, const std::string
     api_key_owner out;
     out.key_id = db::get<base::uuid>(rows[0], "key_id");
     out.scopes = read_scopes(rows[0]);
-    out.should_record_use = db::get<bool>(rows[0], "news");
+    out.should_record_use = db::get<bool>(rows[0], "should_record_use");
     out.user = read_authenticated_user(rows[0]);
     return out;
 }

@@ -39,8 +39,9 @@ struct authenticated_user
     }
 };
 
-// Loads a person that a daemon acts for, with the permissions that the daemon may use. Staff who have not opened the
-// bot's commands lately (accounts.v_locked_staff) get no roles. One statement. Returns nothing for a deleted account.
+// Loads a person that a daemon acts for, with the permissions that the daemon may use. Staff who have not unlocked the
+// bot's staff commands in the last twelve hours (accounts.v_locked_staff) get no roles. One statement. Returns nothing
+// for a deleted account.
 std::optional<authenticated_user> find_authenticated_user(db::transaction& tx, const base::uuid& user_id);
 
 } // namespace coursegate::web_gateway

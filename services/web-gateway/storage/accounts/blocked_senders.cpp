@@ -4,18 +4,18 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(message_sender, (), (courses, people, is_refused, is_of_letter))
+BOOST_DESCRIBE_STRUCT(message_sender, (), (courses, people, is_refused, is_email_invitation))
 
 namespace {
 
 constexpr db::statement select_blocked{"accounts.select_blocked", R"(
-    select is_refused, is_of_letter,
+    select is_refused, is_email_invitation,
       (select coalesce(string_agg(c.title, ', ' order by c.title), '') from catalog.courses c
         where 'course/' || c.course_id = any (t.senders) and c.title <> '') as courses,
       (select coalesce(string_agg(nullif(trim(u.first_name || ' ' || u.last_name), ''), ', ' order by u.id), '')
         from unnest(t.senders) sender join accounts.users u
           on u.id = substring(sender from '^user/([0-9a-f-]{36})$')::uuid and u.deleted_at is null) as people
-    from (select n.senders, false as is_of_letter,
+    from (select n.senders, false as is_email_invitation,
         n.senders <@ array(select sender from accounts.blocked_senders r where r.user_id = n.user_id) as is_refused
       from telegram.v_unsolicited_notifications n join accounts.users u on u.id = n.user_id
       where n.token = $1 and u.deleted_at is null

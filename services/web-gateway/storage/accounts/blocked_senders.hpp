@@ -17,7 +17,7 @@ struct message_sender
     std::string people;      // names, likewise
     bool is_refused = false; // by the message's reader
     // An invitation to an address (storage/people/invitation_emails.hpp), not to an account.
-    bool is_of_letter = false;
+    bool is_email_invitation = false;
 };
 // Nullopt: no notification or invitation has the token.
 std::optional<message_sender> find_sender_by_token(db::transaction& tx, const base::uuid& token);

@@ -25,9 +25,10 @@ constexpr db::statement delete_old_verification_links{"accounts.delete_old_verif
     "delete from accounts.email_links where token_hash in"
     " (select token_hash from accounts.email_links where expires_at < now() limit $1)"};
 
-// is_vouched_for: an admin wrote the address or gave the account its role, and nobody signs in with the code.
+// is_vouched_for: an admin wrote the address or gave the account its role, and nobody signs in with the code. The outer
+// join returns one row even for an unknown address.
 constexpr db::statement select_recipient{"accounts.select_recipient", R"(
-    select u.id, u.email_verified_at is not null as is_verified, u.email_sign_in_disabled_at is not null as is_closed,
+    select u.id, u.email_verified_at is not null as is_verified, u.email_sign_in_disabled_at is not null as is_sign_in_disabled,
       (not accounts.acts_as_author(u.created_by) or exists (select from accounts.v_roles r where r.user_id = u.id))
       and not (u.initial_code_hmac is not null and coalesce(u.initial_code_expires_at > now(), true)
         and exists (select from accounts.audit_log a where a.target = 'user/' || u.id and a.action = 'session.start'
@@ -36,6 +37,8 @@ constexpr db::statement select_recipient{"accounts.select_recipient", R"(
       and ($2::uuid is null or u.id = $2)
     order by u.email_verified_at is null, u.has_duplicate_email, u.email_sign_in_disabled_at is not null, u.id limit 1)"};
 
+// Finds an account that keeps the address against a claimant: it has verified the address, has a role, or got the
+// address from somebody other than an author and may still sign in with it.
 constexpr db::statement select_permanent_holder{"accounts.select_permanent_holder", R"(
     select from accounts.users u where lower(email) = lower($1) and not has_duplicate_email and id is distinct from $2
       and (email_verified_at is not null or exists (select from accounts.v_roles r where r.user_id = u.id)
@@ -45,7 +48,8 @@ constexpr db::statement update_released{"accounts.update_released",
     "update accounts.users set has_duplicate_email = true"
     " where lower(email) = lower($1) and not has_duplicate_email and id is distinct from $2 and email_verified_at is null"};
 
-// The first proof's time stays: an ordinary sign-in by email accepts no invitation that was made since.
+// email_verified_at keeps the time of the first verification, so that a later sign-in by email does not accept the
+// invitations made since.
 constexpr db::statement update_verified{"accounts.update_verified", R"(
     update accounts.users u set email_verified_at = coalesce(email_verified_at, now()), email_sign_in_disabled_at = null,
       email_last_verified_at = now(),
@@ -55,7 +59,7 @@ constexpr db::statement update_verified{"accounts.update_verified", R"(
     where id = $1)"};
 
 // Notifications to an address that an author wrote would tell the author what the owner learns and buys elsewhere.
-constexpr db::statement update_closed{"accounts.update_closed", R"(
+constexpr db::statement update_email_sign_in_disabled{"accounts.update_email_sign_in_disabled", R"(
     update accounts.users set email_verified_at = null, email_sign_in_disabled_at = now(),
       notify_by_email = notify_by_email and not accounts.acts_as_author(created_by)
     where id = $1 and email_sign_in_disabled_at is null and email not like '%.invalid')"};
@@ -98,9 +102,9 @@ email_recipient find_email_recipient(
     out.is_verified = db::get<bool>(row, "is_verified");
     // If the access code alone is not enough, neither is an email to an unverified address.
     const bool needs_more = needs_extra_verification(tx, out.user_id.value_or(base::uuid{}));
-    const bool is_open_note =
-        !db::get<bool>(row, "is_closed") && (!needs_more || db::get<bool>(row, "is_vouched_for"));
-    out.can_sign_in = out.user_id && (out.is_verified || is_open_note);
+    const bool may_use_unverified_address =
+        !db::get<bool>(row, "is_sign_in_disabled") && (!needs_more || db::get<bool>(row, "is_vouched_for"));
+    out.can_sign_in = out.user_id && (out.is_verified || may_use_unverified_address);
     return out;
 }
 
@@ -126,7 +130,7 @@ void mark_email_verified(db::transaction& tx, const base::uuid& user_id)
 
 bool disable_email_sign_in(db::transaction& tx, const base::uuid& user_id)
 {
-    return tx.exec(update_closed, user_id).affected_rows() > 0;
+    return tx.exec(update_email_sign_in_disabled, user_id).affected_rows() > 0;
 }
 
 int purge_email_links(db::transaction& tx, int limit)

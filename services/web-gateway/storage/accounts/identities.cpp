@@ -50,7 +50,7 @@ constexpr db::statement select_linked_for_change{"accounts.select_linked_for_cha
       exists (select from accounts.password_hashes p where p.user_id = u.id) as has_password
     from accounts.users u where id = $1 for update)"};
 
-// NULL takes the link away.
+// In the next three statements, a null $2 unlinks the account.
 constexpr db::statement update_google{"accounts.update_google",
     "update accounts.users set google_sub = $2, google_email = $3, updated_at = now() where id = $1"};
 constexpr db::statement update_telegram{"accounts.update_telegram",
@@ -155,7 +155,7 @@ void clear_unverified_identity(db::transaction& tx, const actor& by, const ident
     const std::optional<base::uuid>& kept_user_id)
 {
     if (identity.provider == identity_provider::google)
-        return; // Google accounts are never entered
+        return; // staff cannot enter a Google account
     const bool is_stepik = identity.provider == identity_provider::stepik;
     for (const auto& row : tx.exec(is_stepik ? select_unverified_stepik : select_unverified_telegram,
              identity.subject, kept_user_id))
@@ -215,10 +215,10 @@ link_result link_identity(db::transaction& tx, const actor& by, const base::uuid
         clear_unverified_identity(tx, by, identity, user_id);
         owner = find_identity_owner(tx, identity);
     }
-    std::optional<base::uuid> blank;
+    std::optional<base::uuid> provisional_id;
     if (owner && *owner != user_id && identity.provider == identity_provider::telegram &&
         is_provisional_account(tx, *owner))
-        blank.swap(owner);
+        provisional_id.swap(owner);
     if (owner && *owner != user_id)
         return link_result::linked_to_other_user;
     const auto before = lock_linked_accounts(tx, user_id);
@@ -236,8 +236,8 @@ link_result link_identity(db::transaction& tx, const actor& by, const base::uuid
             return link_result::has_another;
         end_sessions_by_provider(tx, user_id, identity.provider, proof.session_id);
     }
-    if (blank)
-        delete_provisional_account(tx, by, *blank, user_id);
+    if (provisional_id)
+        delete_provisional_account(tx, by, *provisional_id, user_id);
     queue_security_alert(tx, user_id, has_other ? security_change::changed : security_change::added,
         texts::msg("Sign-in method added: {method} {account}"),
         {{"method", std::string(title_of(identity.provider))}, {"account", identity.display_name}});

@@ -12,7 +12,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Locks need no copy: their requests stay, and may still be undone.
+// Copies expiries (no lesson) and closures (lesson 0). Locked lessons need no copy: their requests stay, and may still
+// be undone.
 constexpr db::statement insert_retained_restrictions{"accounts.insert_retained_restrictions", R"(
     insert into accounts.retained_restrictions (user_id, course_id, lesson_id, access_until)
     select $1::uuid, * from accounts.restrictions_of($1) where coalesce(lesson_id, 0) = 0)"};
@@ -24,9 +25,10 @@ constexpr db::statement insert_unverified_id{"accounts.insert_unverified_id", R"
       and exists (select from accounts.restrictions_of($1))
     on conflict (user_id, identity_hmac) do update set released_at = now(), inherited_by = null, restriction_course_ids = excluded.restriction_course_ids)"};
 
-// An account is superseded when its heir has given up the same identity since. The heir then passes on what is left of
-// the account's expiries and closures. The heir of an unverified Stepik ID gives it up under another HMAC.
-// An unverified address inherits nothing, because it would reveal another person's restrictions to the user who typed it.
+// Makes $1 the heir of the accounts that had one of its identities before, and returns them. An account is superseded
+// when its previous heir has given up the same identity since. The heir then passes on what is left of the account's
+// expiries and closures. The heir of an unverified Stepik ID gives it up under another HMAC. An unverified address
+// inherits nothing, because it would reveal another person's restrictions to the user who typed it.
 constexpr db::statement claim_former_accounts{"accounts.claim_former_accounts", R"(
     with claimed as (update accounts.former_identities f set inherited_by = $1 from accounts.former_identities before
       where (before.user_id, before.identity_hmac) = (f.user_id, f.identity_hmac)

@@ -1,6 +1,6 @@
-// Passes on Stepik unlock videos for any account that links the Stepik ID, and an invitation finds any account with its
-// address. So the lessons that staff have locked for a student, the student's access expiry and closed courses follow
-// the person to the next account.
+// Keeps a student from escaping restrictions with a new account. Lessons passed on Stepik unlock videos for any account
+// that links the Stepik ID, and an invitation finds any account with its address. So the lessons that staff have locked
+// for a student, the student's access expiry and closed courses follow the person to the next account.
 //
 // Each function runs in the transaction that changes the account: a crash leaves both changes or neither.
 #pragma once

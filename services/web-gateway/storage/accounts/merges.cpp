@@ -25,7 +25,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement lock_both{"accounts.lock_both",
+constexpr db::statement lock_merged_users{"accounts.lock_merged_users",
     "select id from accounts.users where id in ($1, $2) and deleted_at is null order by id for update"};
 
 constexpr db::statement select_credentials{"accounts.select_credentials", R"(
@@ -86,13 +86,13 @@ constexpr db::statement move_password{
 constexpr db::statement record_own_plays{"accounts.record_own_plays",
     "update accounts.lesson_views set plays_of_kept_account = play_count, plays_of_merged_account = 0 where user_id = $1"};
 
-constexpr db::statement move_watched{"accounts.move_watched", R"(
+constexpr db::statement merge_lesson_views{"accounts.merge_lesson_views", R"(
     insert into accounts.lesson_views as w (course_id, lesson_id, user_id, first_at, last_at, play_count, plays_of_merged_account)
     select course_id, lesson_id, $1, first_at, last_at, play_count, play_count from accounts.lesson_views where user_id = $2
     on conflict (course_id, lesson_id, user_id) do update set first_at = least(w.first_at, excluded.first_at),
       last_at = greatest(w.last_at, excluded.last_at), play_count = w.play_count + excluded.play_count, plays_of_merged_account = excluded.play_count)"};
 
-constexpr db::statement move_watching{"accounts.move_watching", R"(
+constexpr db::statement merge_playback_positions{"accounts.merge_playback_positions", R"(
     insert into accounts.playback_positions as w (user_id, course_id, lesson_id, part, position, length, played_seconds, ended_at, first_at, last_at)
     select $1, course_id, lesson_id, part, position, length, played_seconds, ended_at, first_at, last_at from accounts.playback_positions
     where user_id = $2
@@ -283,7 +283,7 @@ merge_plan build_merge_plan(db::transaction& tx, const base::uuid& target, const
 {
     if (target == source)
         throw invalid("from", "An account cannot be merged with itself.");
-    if (tx.exec(lock_both, target, source).size() != 2)
+    if (tx.exec(lock_merged_users, target, source).size() != 2)
         throw request_error(error_kind::not_found, slug::user_not_found, "User not found.", "from");
     if (!roles_of(tx, source).empty() || is_in_any_team(tx, source))
         throw request_error(error_kind::conflict, slug::forbidden,
@@ -294,12 +294,12 @@ merge_plan build_merge_plan(db::transaction& tx, const base::uuid& target, const
     out.source = *find_user(tx, source);
     source_credentials = load_credentials(tx, source);
     out.sessions = source_credentials.sessions;
-    const auto here = load_credentials(tx, target);
+    const auto target_credentials = load_credentials(tx, target);
     if (authority == merge_authority::telegram)
         keep_only_telegram(out, source_credentials);
     if (authority == merge_authority::author)
-        prevent_author_takeover(out, here, source_credentials);
-    plan_credential_moves(out, here, source_credentials);
+        prevent_author_takeover(out, target_credentials, source_credentials);
+    plan_credential_moves(out, target_credentials, source_credentials);
     const auto changes = tx.exec(select_lesson_changes, target, source)[0];
     out.lessons_unlocked = db::get<int>(changes, "lessons_unlocked");
     out.lessons_locked = db::get<int>(changes, "lessons_locked");
@@ -340,8 +340,8 @@ merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid
     inherit_stepik_links(tx, target_id, source);
     tx.exec(move_manual_requests, target_id, source);
     tx.exec(record_own_plays, target_id);
-    tx.exec(move_watched, target_id, source);
-    tx.exec(move_watching, target_id, source);
+    tx.exec(merge_lesson_views, target_id, source);
+    tx.exec(merge_playback_positions, target_id, source);
     tx.exec(move_student_expiries, target_id, source);
     tx.exec(move_course_closures, target_id, source);
     tx.exec(move_inheritances, target_id, source);

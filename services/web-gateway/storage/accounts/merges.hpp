@@ -34,7 +34,7 @@ struct merge_plan
 // On whose word accounts are merged. It decides which sign-in methods move.
 enum class merge_authority
 {
-    author,   // none that an author may have added
+    author,   // only methods that no author can have added
     full,     // all: an admin, or the owner who has signed in to both in one browser
     telegram, // only Telegram: a stranger's link may have put that Telegram account into the source account
 };

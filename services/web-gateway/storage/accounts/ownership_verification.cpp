@@ -34,7 +34,7 @@ struct ownership
     bool has_owner = false; // somebody has verified something for the account
     bool has_role = false;
     bool is_by_staff = false;                   // staff made the account
-    bool is_by_author = false;                  // an author did
+    bool is_by_author = false;                  // an author made the account
     bool has_other_authors_courses = false;     // there are courses here that are not that author's
     std::optional<sign_in_kind> signed_in_by{}; // empty: there is no session
     std::optional<base::time_point> since{};    // when it began
@@ -93,7 +93,7 @@ constexpr db::statement end_sessions{"accounts.end_sessions", R"(
     delete from accounts.sessions where user_id = $1 and session_id is distinct from $2
       and (delegated_by is not null or $3 or ($4 and signed_in_by in ('code', 'staff_link'))))"};
 
-constexpr db::statement own_session{"accounts.own_session",
+constexpr db::statement clear_session_delegation{"accounts.clear_session_delegation",
     "update accounts.sessions set delegated_by = null where session_id = $1 and delegated_by is not null"};
 
 constexpr db::statement select_session_issuer{"accounts.select_session_issuer",
@@ -110,9 +110,10 @@ bool author_may_have_access(const ownership& before, const ownership_proof& proo
     if (before.delegated_by)
         return true;
     // A verified Stepik ID exposes every course of its owner, however the owner signed in.
-    const bool widens = proof.method == proof_method::stepik && before.has_other_authors_courses;
+    const bool exposes_other_courses =
+        proof.method == proof_method::stepik && before.has_other_authors_courses;
     return before.is_by_author && !proof.is_by_own_link &&
-           (!before.has_owner || is_staff_issued(before, proof) || widens);
+           (!before.has_owner || is_staff_issued(before, proof) || exposes_other_courses);
 }
 
 // Returns the names of the revoked methods.
@@ -128,19 +129,19 @@ std::vector<std::string> revoke_earlier_methods(db::transaction& tx, const actor
     const bool displaces_owner = before.delegated_by && before.has_owner;
     if (displaces_owner)
         notify();
-    // An issuer may have given the owner a link to the bot in this very session, so nothing of it stays.
+    // In a delegated session, the issuer may have added methods during that very session, so none is kept.
     const auto since = before.delegated_by ? std::nullopt : before.since;
     std::vector<std::string> ended;
-    const auto end = [&](const char* method, const db::statement& statement) {
+    const auto revoke_method = [&](const char* method, const db::statement& statement) {
         if (sign_in_method_name(before.signed_in_by) != method && base::name_of(proof.method) != method &&
             tx.exec(statement, user_id, since).affected_rows() > 0)
             ended.emplace_back(method);
     };
-    end("google", end_google);
-    end("telegram", end_telegram);
-    end("stepik", end_stepik);
-    end("password", end_password);
-    end("api_keys", end_keys);
+    revoke_method("google", end_google);
+    revoke_method("telegram", end_telegram);
+    revoke_method("stepik", end_stepik);
+    revoke_method("password", end_password);
+    revoke_method("api_keys", end_keys);
     if (before.delegated_by && proof.method != proof_method::stepik)
         for (const auto& r : tx.exec(restrict_delegated_stepik_id, user_id, *before.delegated_by))
             publish_account_linked(tx, by, user_id, db::get<std::int64_t>(r, "stepik_user_id"));
@@ -153,15 +154,17 @@ std::vector<std::string> revoke_earlier_methods(db::transaction& tx, const actor
 void revoke_third_party_access(db::transaction& tx, const actor& by, const base::uuid& user_id,
     const ownership& before, const ownership_proof& proof, bool keeps_email)
 {
-    const bool is_first = !before.has_owner;
-    const bool starts_over = author_may_have_access(before, proof);
-    auto ended =
-        starts_over ? revoke_earlier_methods(tx, by, user_id, before, proof) : std::vector<std::string>();
+    const bool is_first_proof = !before.has_owner;
+    const bool revokes_earlier_methods = author_may_have_access(before, proof);
+    auto ended = revokes_earlier_methods ? revoke_earlier_methods(tx, by, user_id, before, proof)
+                                         : std::vector<std::string>();
     const bool is_email_earlier =
         before.delegated_by || !before.since || before.email_verified_at < before.since;
     const bool is_email_doubtful =
-        !before.email_verified_at || (starts_over && is_staff_issued(before, proof) && is_email_earlier);
-    const bool ends_all = starts_over && (is_first || before.delegated_by || !ended.empty());
+        !before.email_verified_at ||
+        (revokes_earlier_methods && is_staff_issued(before, proof) && is_email_earlier);
+    const bool ends_all =
+        revokes_earlier_methods && (is_first_proof || before.delegated_by || !ended.empty());
     if (!keeps_email && is_email_doubtful && disable_email_sign_in(tx, user_id)) {
         delete_password_links(tx, user_id);
         delete_telegram_codes(tx, user_id);
@@ -170,11 +173,11 @@ void revoke_third_party_access(db::transaction& tx, const actor& by, const base:
     // Links first, so that a session which a link begins at this moment ends, too.
     tx.exec(end_links, user_id, ends_all);
     const auto sessions =
-        tx.exec(end_sessions, user_id, proof.session_id, ends_all, is_first && !proof.is_by_own_link)
+        tx.exec(end_sessions, user_id, proof.session_id, ends_all, is_first_proof && !proof.is_by_own_link)
             .affected_rows();
     if (ends_all || sessions > 0)
         revoke_secret_links(tx, user_id);
-    if ((is_first && before.is_by_staff) || !ended.empty() || sessions > 0)
+    if ((is_first_proof && before.is_by_staff) || !ended.empty() || sessions > 0)
         write_audit(tx, by, "identity.claim", audit_user_name(user_id), nullptr,
             {{"method", base::name_of(proof.method)}, {"ended", ended}, {"sessions_ended", sessions}});
 }
@@ -215,12 +218,14 @@ void apply_ownership_proof(
     if (!is_repeated)
         revoke_access_code(tx, user_id);
     if (is_repeated || before->has_role) {
-        if (tx.exec(end_sessions, user_id, proof.session_id, false, false).affected_rows() > 0)
+        if (tx.exec(
+                  end_sessions, user_id, proof.session_id, /* all others */ false, /* begun by staff */ false)
+                .affected_rows() > 0)
             revoke_secret_links(tx, user_id);
     }
     else
         revoke_third_party_access(tx, by, user_id, *before, proof, names_email || proof.changes_email);
-    tx.exec(own_session, proof.session_id);
+    tx.exec(clear_session_delegation, proof.session_id);
     if (names_email || proof.changes_email)
         claim_email_address(tx, by, user_id, *before, proof);
     // A provider names its other addresses at each sign-in, which is no new proof of them.

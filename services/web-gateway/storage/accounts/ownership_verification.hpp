@@ -19,7 +19,7 @@
 
 namespace coursegate::web_gateway {
 
-// `password` proves nothing, but a person who sets one in a delegated session has the account alone from then on.
+// `password` proves no identity, but setting one in a delegated session revokes everybody else's access.
 BOOST_DEFINE_ENUM_CLASS(proof_method, email_code, password, google, telegram, stepik)
 
 struct ownership_proof

@@ -16,7 +16,8 @@ namespace {
 constexpr db::statement select_hash{
     "accounts.select_hash", "select hash from accounts.password_hashes where user_id = $1"};
 
-// The newest first: a password that somebody has just set is no guess at an older account's.
+// Newest first: a password that somebody has just set on a duplicate opens that duplicate, and so cannot be used to
+// guess an older account's password.
 constexpr db::statement select_hashes{"accounts.select_hashes", R"(
     select user_id, hash from (select p.* from accounts.password_hashes p join accounts.users u on u.id = p.user_id
       where lower(u.email) = lower($1) order by u.has_duplicate_email, p.set_at limit $2) p order by set_at desc)"};
@@ -39,10 +40,11 @@ constexpr db::statement consume_reset_link{"accounts.consume_reset_link",
 
 constexpr db::statement delete_reset_links{"accounts.delete_reset_links", R"(with mailed as (
     delete from accounts.sign_in_links where user_id = $1 and signed_in_by = 'mail_link'),
-    letters as (delete from accounts.email_sign_ins where used_at is null
+    email_codes as (delete from accounts.email_sign_ins where used_at is null
       and lower(email) = (select lower(email) from accounts.users where id = $1 and email_verified_at is not null))
     delete from accounts.password_links where user_id = $1)"};
 
+// xmax is not 0 if the row was updated rather than inserted.
 constexpr db::statement upsert_hash{"accounts.upsert_hash",
     "insert into accounts.password_hashes (user_id, hash) values ($1, $2)"
     " on conflict (user_id) do update set hash = $2, set_at = now() returning xmax <> 0 as had_password"};

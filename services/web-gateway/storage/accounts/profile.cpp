@@ -57,9 +57,10 @@ constexpr db::statement update_notifications{"accounts.update_notifications",
     "update accounts.users set notify_by_telegram = $2, notify_by_email = $3, quiet_from = $4::time,"
     " quiet_to = $5::time, muted_topics = $6::text[], updated_at = now() where id = $1"};
 
-// $2, $3: the other slices and their keys in the file, even if they have no data. The actions of other
-// people are listed without their names and without their internal notes. '0' is the character after '/'.
-constexpr db::statement select_all{"accounts.select_all", R"(
+// $2, $3: the other slices and their keys in the file, even if they have no data. The actions of other people are
+// listed without their names and without their internal notes. The range from "user/<id>/" to "user/<id>0" is a prefix
+// search that can use the index: '0' is the character after '/'.
+constexpr db::statement select_personal_data{"accounts.select_personal_data", R"(
     with me as (select * from accounts.users where id = $1)
     select jsonb_pretty((select coalesce(jsonb_object_agg(p.part, (select coalesce(jsonb_agg(d.data), '[]')
             from accounts.v_personal_data d where d.slice = p.slice and d.user_id = $1)), '{}')
@@ -133,7 +134,7 @@ constexpr db::statement select_all{"accounts.select_all", R"(
           cross join lateral (select a.target = 'user/' || $1::text or a.target like 'user/' || $1::text || '/%' as is_own) o
           where a.actor = 'user/' || $1::text or a.target = 'user/' || $1::text
             or (a.target ~>=~ ('user/' || $1::text || '/') and a.target ~<~ ('user/' || $1::text || '0')))
-    )) as all_about)"};
+    )) as personal_data)"};
 
 constexpr db::statement select_for_deletion{"accounts.select_for_deletion",
     "select from accounts.users where id = $1 and deleted_at is null for update"};
@@ -154,14 +155,15 @@ constexpr db::statement anonymize_user{"accounts.anonymize_user", R"(
       muted_topics = '{}', updated_at = now(), deleted_at = now() where id = $1)"};
 
 // Text that is stored permanently must not name a person who has left.
-constexpr db::statement select_named_in{"accounts.select_named_in", R"(
+constexpr db::statement select_mentions_user{"accounts.select_mentions_user", R"(
     select from accounts.users, unnest(array[email, first_name, last_name, phone]) as name,
       regexp_split_to_table(lower(name collate "und-x-icu"), '\s+') as word
     where id = $1 and length(word) > 2 and word in (select btrim(said, '.-')
       from regexp_split_to_table(lower($2 collate "und-x-icu"), '[^[:alnum:]@._+-]+') as said) limit 1)"};
 
-// The rows stay, so that an import still reports how many it had. What one author wrote to an account, another
-// may have written of somebody else: it empties only that author's rows.
+// The rows stay, so that an import still reports how many it had. If an author created the account, only that author's
+// rows and rows with a verified email or Stepik ID are emptied: another author's row with the same values may be about
+// somebody else.
 constexpr db::statement anonymize_import_rows{"accounts.anonymize_import_rows", R"(
     update accounts.import_rows r set email = '', first_name = '', last_name = '', phone = null, code_ciphertext = null,
       telegram_id = null, google_sub = null,
@@ -203,8 +205,8 @@ constexpr db::statement delete_stepik_matches{
 constexpr db::statement delete_emails{
     "accounts.delete_emails", "delete from accounts.mail_queue where user_id = $1"};
 
-constexpr db::statement delete_watched{
-    "accounts.delete_watched", "delete from accounts.lesson_views where user_id = $1"};
+constexpr db::statement delete_lesson_views_of_user{
+    "accounts.delete_lesson_views_of_user", "delete from accounts.lesson_views where user_id = $1"};
 
 constexpr db::statement delete_blocked_senders{
     "accounts.delete_blocked_senders", "delete from accounts.blocked_senders where user_id = $1"};
@@ -221,8 +223,8 @@ constexpr db::statement erase_contact_notes{
 constexpr db::statement delete_attempts_of_user{
     "accounts.delete_attempts_of_user", "delete from accounts.playback_attempts where user_id = $1"};
 
-constexpr db::statement delete_watching{
-    "accounts.delete_watching", "delete from accounts.playback_positions where user_id = $1"};
+constexpr db::statement delete_playback_positions_of_user{"accounts.delete_playback_positions_of_user",
+    "delete from accounts.playback_positions where user_id = $1"};
 
 // A lock or a reset keeps its Stepik ID while another account has that ID, or the lesson would return there. So the
 // erasure of that account also clears the rows of those that were erased before it.
@@ -348,7 +350,8 @@ std::string export_personal_data(db::transaction& tx, const base::uuid& user_id,
             services.push_back(slice.service);
             parts.push_back(slice.schemas.front());
         }
-    return db::get<std::string>(tx.exec(select_all, user_id, services, parts, session_id)[0], "all_about");
+    return db::get<std::string>(
+        tx.exec(select_personal_data, user_id, services, parts, session_id)[0], "personal_data");
 }
 
 void delete_account(db::transaction& tx, actor by, const base::uuid& user_id)
@@ -379,7 +382,7 @@ int purge_unlinked_chats(db::transaction& tx, int limit)
 
 bool contains_personal_data(db::transaction& tx, const base::uuid& user_id, const std::string& text)
 {
-    return !tx.exec(select_named_in, user_id, text).empty();
+    return !tx.exec(select_mentions_user, user_id, text).empty();
 }
 
 anonymize_result anonymize_account(db::transaction& tx, const actor& by, const base::uuid& user_id)
@@ -401,8 +404,8 @@ anonymize_result anonymize_account(db::transaction& tx, const actor& by, const b
     tx.exec(delete_app_sign_ins, user_id);
     delete_user_questions(tx, user_id);
     tx.exec(erase_contact_notes, user_id);
-    tx.exec(delete_watched, user_id);
-    tx.exec(delete_watching, user_id);
+    tx.exec(delete_lesson_views_of_user, user_id);
+    tx.exec(delete_playback_positions_of_user, user_id);
     tx.exec(delete_attempts_of_user, user_id);
     tx.exec(delete_blocked_senders, user_id);
     tx.exec(delete_student_expiries, user_id);

@@ -60,16 +60,17 @@ std::optional<base::uuid> find_permanent_telegram_user(db::transaction& tx, std:
 }
 
 void delete_provisional_account(
-    db::transaction& tx, actor by, const base::uuid& blank, const base::uuid& target)
+    db::transaction& tx, actor by, const base::uuid& provisional_id, const base::uuid& target)
 {
     by.reason = texts::msg("The owner already has an older account.");
-    move_questions(tx, target, blank);
-    move_settings(tx, target, blank);
-    retain_restrictions(tx, blank); // it may have inherited some, which its Telegram ID passes on
-    anonymize_account(tx, by, blank);
-    tx.exec(record_provisional_merged, blank, target);
-    write_audit(tx, by, "user.merge", audit_user_name(blank), nullptr, {{"into", audit_user_name(target)}});
-    publish_account_linked(tx, by, blank, std::nullopt, target);
+    move_questions(tx, target, provisional_id);
+    move_settings(tx, target, provisional_id);
+    retain_restrictions(tx, provisional_id); // it may have inherited some, which its Telegram ID passes on
+    anonymize_account(tx, by, provisional_id);
+    tx.exec(record_provisional_merged, provisional_id, target);
+    write_audit(
+        tx, by, "user.merge", audit_user_name(provisional_id), nullptr, {{"into", audit_user_name(target)}});
+    publish_account_linked(tx, by, provisional_id, std::nullopt, target);
 }
 
 bool was_account_deleted_since(db::transaction& tx, std::int64_t telegram_id, base::time_point signed_at)

@@ -41,7 +41,7 @@ std::optional<base::uuid> find_permanent_telegram_user(db::transaction& tx, std:
 // Ends the provisional account and its sessions, which frees its Telegram ID. An order that is being paid at this
 // moment follows to `target`, as after a merge.
 void delete_provisional_account(
-    db::transaction& tx, actor by, const base::uuid& blank, const base::uuid& target);
+    db::transaction& tx, actor by, const base::uuid& provisional_id, const base::uuid& target);
 
 // Whether the person has deleted an account since `signed_at`, when Telegram signed a launch.
 bool was_account_deleted_since(db::transaction& tx, std::int64_t telegram_id, base::time_point signed_at);

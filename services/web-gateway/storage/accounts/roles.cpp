@@ -46,11 +46,11 @@ constexpr db::statement clear_google{
 void revoke_sign_in_methods(
     db::transaction& tx, const base::keyring& keys, const actor& by, const base::uuid& user_id)
 {
-    user_changes none;
-    none.stepik_user_id.emplace();
-    none.telegram_id.emplace();
-    none.phone.emplace();
-    apply_user_changes(tx, by, user_id, none);
+    user_changes unlink_all;
+    unlink_all.stepik_user_id.emplace();
+    unlink_all.telegram_id.emplace();
+    unlink_all.phone.emplace();
+    apply_user_changes(tx, by, user_id, unlink_all);
     tx.exec(clear_google, user_id);
     force_remove_password(tx, user_id);
     delete_user_api_keys(tx, user_id);
@@ -76,11 +76,11 @@ nlohmann::json role_audit_json(const role_assignment& assignment)
 // Deletes the sign-in links and invitations of people for whom this staff member made any. They are valid for
 // days, and sign in anybody who kept them.
 constexpr db::statement end_links_made_by{"accounts.end_links_made_by", R"(
-    with whose as (select distinct substr(target, 6)::uuid as user_id from accounts.audit_log
+    with recipients as (select distinct substr(target, 6)::uuid as user_id from accounts.audit_log
         where actor = 'user/' || $1::text and action in ('sign_in_link.create', 'telegram_link.create')
           and at > now() - interval '7 days' and target ~ '^user/[0-9a-f-]{36}$'),
-      invitations as (delete from accounts.telegram_links where user_id in (select user_id from whose))
-    delete from accounts.sign_in_links where user_id in (select user_id from whose))"};
+      invitations as (delete from accounts.telegram_links where user_id in (select user_id from recipients))
+    delete from accounts.sign_in_links where user_id in (select user_id from recipients))"};
 
 } // namespace
 

@@ -40,13 +40,14 @@ constexpr db::statement use_code{"accounts.use_code",
 constexpr db::statement delete_factor{"accounts.delete_factor",
     "delete from accounts.second_factors where user_id = $1 returning confirmed_at is not null as was_on"};
 
-constexpr db::statement update_session{"accounts.update_session",
+constexpr db::statement update_factor_passed{"accounts.update_factor_passed",
     "update accounts.sessions set second_factor_verified_at = now() where session_id = $1"};
 
-constexpr db::statement select_session{"accounts.select_session",
+constexpr db::statement select_factor_just_passed{"accounts.select_factor_just_passed",
     "select 1 from accounts.sessions where session_id = $1 and second_factor_verified_at > now() - interval '1 minute'"};
 
-// What a second factor has opened ends with that factor, so the roles keep the time only for people without one.
+// The time is stored with the second factor, so that removing the factor also locks the commands. Only for people
+// without a factor is it stored with their roles.
 constexpr db::statement unlock_bot{"accounts.unlock_bot", R"(
     with by_factor as (update accounts.second_factors set bot_unlocked_until = now() + make_interval(hours => $2)
         where user_id = $1 and confirmed_at is not null returning user_id)
@@ -130,12 +131,12 @@ bool remove_second_factor(
 
 void record_second_factor_passed(db::transaction& tx, const base::uuid& session_id)
 {
-    tx.exec(update_session, session_id);
+    tx.exec(update_factor_passed, session_id);
 }
 
 bool just_passed_second_factor(db::transaction& tx, const base::uuid& session_id)
 {
-    return !tx.exec(select_session, session_id).empty();
+    return !tx.exec(select_factor_just_passed, session_id).empty();
 }
 
 void unlock_bot_staff_commands(db::transaction& tx, const actor& by, const base::uuid& user_id)

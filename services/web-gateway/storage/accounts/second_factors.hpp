@@ -54,7 +54,7 @@ void record_second_factor_passed(db::transaction& tx, const base::uuid& session_
 // Whether the factor was given within the last minute, which means that the form was sent twice.
 bool just_passed_second_factor(db::transaction& tx, const base::uuid& session_id);
 
-// Unlocks the commands for second_factor_ttl (domain/sign_in/auth_challenge).
+// Unlocks the commands for second_factor_ttl (domain/sign_in/step_up_policy.hpp).
 void unlock_bot_staff_commands(db::transaction& tx, const actor& by, const base::uuid& user_id);
 
 } // namespace coursegate::web_gateway

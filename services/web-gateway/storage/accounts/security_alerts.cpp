@@ -11,7 +11,7 @@ namespace {
 
 // $4: notify even a user who had no sign-in method before. An address disabled for sign-in may be somebody else's, so
 // Telegram goes before it.
-constexpr db::statement insert_notification{"accounts.insert_notification", R"(
+constexpr db::statement upsert_security_alert{"accounts.upsert_security_alert", R"(
     insert into accounts.security_alerts as n (notification_id, user_id, email, telegram_id, language, changes, due_at)
     select $1, u.id, case when u.email not like '%.invalid'
         and (u.email_sign_in_disabled_at is null or u.telegram_verified_at is null) then u.email end,
@@ -25,7 +25,7 @@ constexpr db::statement insert_notification{"accounts.insert_notification", R"(
           and a.action = 'session.start' and a.at < now() - interval '1 hour'))
     on conflict (user_id) where notified_at is null do update set changes = n.changes || excluded.changes)"};
 
-constexpr db::statement take_due{"accounts.take_due", R"(
+constexpr db::statement claim_due_security_alert{"accounts.claim_due_security_alert", R"(
     update accounts.security_alerts set notified_at = now(),
       by_telegram = not ($1::boolean and email is not null) and telegram_id is not null
     where notification_id = (select notification_id from accounts.security_alerts where notified_at is null and due_at <= now()
@@ -50,16 +50,17 @@ void queue_security_alert(db::transaction& tx, const base::uuid& user_id, securi
     nlohmann::json change{{"text", text}, {"with", nlohmann::json::object()}};
     for (const auto& [name, value] : args)
         change["with"][name] = value;
-    tx.exec(insert_notification, base::new_uuid(), user_id, change.dump(), kind == security_change::changed);
+    tx.exec(
+        upsert_security_alert, base::new_uuid(), user_id, change.dump(), kind == security_change::changed);
 }
 
-bool dispatch_next_security_alert(db::transaction& tx, const base::keyring& keys, bool mails)
+bool dispatch_next_security_alert(db::transaction& tx, const base::keyring& keys, bool can_send_email)
 {
-    const auto rows = tx.exec(take_due, mails);
+    const auto rows = tx.exec(claim_due_security_alert, can_send_email);
     if (rows.empty())
         return false;
     const auto& row = rows[0];
-    if (const auto email = db::get_optional<std::string>(row, "email"); email && mails)
+    if (const auto email = db::get_optional<std::string>(row, "email"); email && can_send_email)
         queue_account_email(tx, keys, db::get<base::uuid>(row, "user_id"),
             account_email_kind::ways_in_changed, base::secret(db::get<std::string>(row, "changes")), email,
             db::get<std::string>(row, "language"));

@@ -27,7 +27,7 @@ void queue_security_alert(db::transaction& tx, const base::uuid& user_id, securi
 
 // Hands the oldest due notification to the mail queue or to the bot. False: none is due. After a crash before COMMIT
 // the notification is due again; after COMMIT the email or the bot's view has it.
-bool dispatch_next_security_alert(db::transaction& tx, const base::keyring& keys, bool mails);
+bool dispatch_next_security_alert(db::transaction& tx, const base::keyring& keys, bool can_send_email);
 
 // An email of the kind `ways_in_changed` carries the changes encrypted. This turns them into sentences.
 std::vector<input::error_message> parse_security_changes(std::string_view message);

@@ -16,10 +16,11 @@ base::uuid choose_merge_target(db::transaction& tx, const base::uuid& first_id, 
 // one has revoked other people's access to it since.
 bool is_sign_in_still_valid(db::transaction& tx, const base::uuid& user_id, std::int64_t since);
 
-// Accounts with a role or a second factor, and those with different Stepik or Telegram accounts, get no such offer.
+// Whether we may offer a merge while the person links an identity. Accounts with a role or a second factor, and those
+// with different Stepik or Telegram accounts, get no such offer.
 bool can_merge_while_linking(db::transaction& tx, const base::uuid& first_id, const base::uuid& second_id);
 
-// Whether another such account has one of these addresses, which the person has proved.
+// Whether another account that qualifies for such a merge has one of these addresses, which the person has proved.
 bool has_other_account(
     db::transaction& tx, const base::uuid& user_id, const std::vector<std::string>& emails);
 

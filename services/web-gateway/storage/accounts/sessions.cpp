@@ -24,15 +24,15 @@ constexpr db::statement insert_session{"accounts.insert_session", R"(
     insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, user_agent, address,
         expires_at, second_factor_verified_at, delegated_by)
     values ($1, $2, $3, $4, $5, $6, now() + make_interval(hours => $7), $8,
-      (select giver from (select case when $4 = 'code' then created_by else $9 end as giver from accounts.users where id = $3) u
-       where giver is not null and accounts.is_only_author(giver))))"};
+      (select issuer from (select case when $4 = 'code' then created_by else $9 end as issuer from accounts.users where id = $3) u
+       where issuer is not null and accounts.is_only_author(issuer))))"};
 
 constexpr db::statement delete_by_token{
     "accounts.delete_by_token", "delete from accounts.sessions where token_hash = $1 returning session_id"};
 
 // The inner SELECT hides the list from the planner, which would otherwise plan again for each short list.
 // LIMIT gives each token the plan of a single look-up, instead of a join over whole tables.
-constexpr db::statement select_live{"accounts.select_live", R"(
+constexpr db::statement select_active_sessions{"accounts.select_active_sessions", R"(
     select t.ordinal, found.* from unnest((select $1::bytea[])) with ordinality as t (token_hash, ordinal), lateral (
       select s.session_id, s.signed_in_by, s.created_at, s.second_factor_verified_at, s.last_seen_at,
         statement_timestamp() as now, u.*
@@ -67,14 +67,15 @@ constexpr db::statement select_own_sessions{"accounts.select_own_sessions", R"(
     select * from accounts.sessions where user_id = $1 and expires_at > now()
     order by last_seen_at desc, session_id desc)"};
 
-constexpr db::statement select_own_page{"accounts.select_own_page", R"(
+constexpr db::statement select_own_sessions_page{"accounts.select_own_sessions_page", R"(
     select * from accounts.sessions where user_id = $1 and expires_at > now()
       and ($2::uuid is null or session_id < $2) order by session_id desc limit $3)"};
 
-constexpr db::statement delete_one{"accounts.delete_one",
+constexpr db::statement delete_own_session{"accounts.delete_own_session",
     "delete from accounts.sessions where session_id = $1 and user_id = $2 returning signed_in_by"};
 
-constexpr db::statement delete_all{"accounts.delete_all", "delete from accounts.sessions where user_id = $1"};
+constexpr db::statement delete_user_sessions{
+    "accounts.delete_user_sessions", "delete from accounts.sessions where user_id = $1"};
 
 constexpr db::statement delete_by_method{"accounts.delete_by_method",
     "delete from accounts.sessions where user_id = $1 and ($3::uuid is null or session_id <> $3)"
@@ -138,7 +139,7 @@ std::vector<std::optional<active_session>> find_sessions(
     db::transaction& tx, const std::vector<std::string>& token_hashes)
 {
     std::vector<std::optional<active_session>> out(token_hashes.size());
-    for (const auto& row : tx.exec(select_live, db::bytea_array_param(token_hashes)))
+    for (const auto& row : tx.exec(select_active_sessions, db::bytea_array_param(token_hashes)))
         out.at(static_cast<std::size_t>(db::get<int>(row, "ordinal") - 1)) = read_active_session(row);
     return out;
 }
@@ -173,13 +174,13 @@ std::vector<listed_session> list_sessions(db::transaction& tx, const base::uuid&
 std::vector<listed_session> list_sessions(
     db::transaction& tx, const base::uuid& user_id, const std::optional<base::uuid>& before, int limit)
 {
-    return db::read_all<listed_session>(tx.exec(select_own_page, user_id, before, limit));
+    return db::read_all<listed_session>(tx.exec(select_own_sessions_page, user_id, before, limit));
 }
 
 bool end_session(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& session_id)
 {
-    const auto gone = tx.exec(delete_one, session_id, user_id);
+    const auto gone = tx.exec(delete_own_session, session_id, user_id);
     if (gone.empty())
         return false;
     write_audit(tx, by, "session.end", audit_user_name(user_id),
@@ -202,7 +203,7 @@ int end_all_sessions(db::transaction& tx, const actor& by, const base::uuid& use
     tx.exec(delete_sign_in_links, user_id);
     delete_telegram_links(tx, user_id);
     delete_password_links(tx, user_id);
-    const auto gone = static_cast<int>(tx.exec(delete_all, user_id).affected_rows());
+    const auto gone = static_cast<int>(tx.exec(delete_user_sessions, user_id).affected_rows());
     if (gone > 0)
         write_audit(tx, by, "session.end_all", audit_user_name(user_id), {{"sessions", gone}}, nullptr);
     return gone;

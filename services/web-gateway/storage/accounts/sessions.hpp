@@ -61,7 +61,8 @@ std::optional<active_session> find_session(db::transaction& tx, const std::strin
 // The same for many tokens, in one statement. The result has one element for each hash, in their order.
 std::vector<std::optional<active_session>> find_sessions(
     db::transaction& tx, const std::vector<std::string>& token_hashes);
-// The same for the sessions that asked for videos (storage/student/play_links), by the hashes of the links' secret IDs.
+// The same for the sessions that created play links (storage/student/play_links), by the hashes of the links' secret
+// IDs.
 std::vector<std::optional<active_session>> find_sessions_of_play_links(
     db::transaction& tx, const std::vector<std::string>& link_hashes);
 

@@ -23,11 +23,11 @@ constexpr db::statement select_verified{"accounts.select_verified",
     "select 1 from accounts.users where stepik_user_id = $1 and stepik_verified_at is not null"};
 
 // What the person has verified comes first: the ID, then an address. Then what staff wrote: the ID, an address in
-// Stepik's order, and an ID that still waits.
+// Stepik's order, and a pending ID.
 constexpr db::statement select_account{"accounts.select_account", R"(
     select u.id, u.email, u.stepik_user_id = $1 and u.stepik_verified_at is not null as is_verified,
-      lower(u.email) = any ($2::text[]) as has_its_email,
-      u.stepik_id_scope_course_ids is not null or u.stepik_user_id is distinct from $1 as is_authors_note,
+      lower(u.email) = any ($2::text[]) as has_matching_email,
+      u.stepik_id_scope_course_ids is not null or u.stepik_user_id is distinct from $1 as is_id_entered_by_author,
       accounts.has_signed_in(u.id) as has_signed_in,
       exists (select from accounts.user_roles r where r.user_id = u.id) as has_role
     from accounts.users u where u.deleted_at is null and (u.stepik_user_id = $1 or lower(u.email) = any ($2::text[])
@@ -46,14 +46,14 @@ constexpr db::statement claim_account{"accounts.claim_account", R"(
 constexpr db::statement prove_account{"accounts.prove_account",
     "update accounts.users set stepik_verified_at = now(), stepik_id_scope_course_ids = null where id = $1"};
 
-constexpr db::statement select_listed{"accounts.select_listed",
+constexpr db::statement select_is_enrolled{"accounts.select_is_enrolled",
     "select 1 from learning.v_enrollments where stepik_user_id = $1 and left_at is null"
     " limit 1"};
 
-constexpr db::statement select_awaited{"accounts.select_awaited",
+constexpr db::statement select_invited_email{"accounts.select_invited_email",
     "select email from accounts.v_pending_invitations where email = any ($1::text[]) order by email limit 1"};
 
-constexpr db::statement select_unread{"accounts.select_unread", R"(
+constexpr db::statement select_courses_to_sync{"accounts.select_courses_to_sync", R"(
     select c.course_id from unnest($2::bigint[]) as c (course_id)
     where c.course_id in (select course_id from learning.v_token_courses) or not exists
       (select from learning.v_enrollments e where e.course_id = c.course_id
@@ -84,7 +84,7 @@ std::vector<std::string> lowercase_emails(const stepik_account& stepik_user)
 // A verified address of the person that waits on a guest list, in lower case.
 std::optional<std::string> find_invited_email(db::transaction& tx, const stepik_account& stepik_user)
 {
-    return db::get_first<std::string>(tx.exec(select_awaited, lowercase_emails(stepik_user)), "email");
+    return db::get_first<std::string>(tx.exec(select_invited_email, lowercase_emails(stepik_user)), "email");
 }
 
 struct found_account
@@ -92,11 +92,11 @@ struct found_account
     base::uuid id{};
     std::string email;
     bool is_verified = false;
-    bool has_its_email = false;
-    bool is_authors_note = false; // an author entered the Stepik ID
+    bool has_matching_email = false;
+    bool is_id_entered_by_author = false;
     bool may_be_claimed = false;
 };
-BOOST_DESCRIBE_STRUCT(found_account, (), (id, email, has_its_email, is_authors_note))
+BOOST_DESCRIBE_STRUCT(found_account, (), (id, email, has_matching_email, is_id_entered_by_author))
 
 std::optional<found_account> find_matching_account(db::transaction& tx, const stepik_account& stepik_user)
 {
@@ -115,9 +115,9 @@ stepik_account_match to_account_match(const found_account& account)
     out.status = account.is_verified || account.may_be_claimed ? stepik_match_status::can_sign_in
                                                                : stepik_match_status::has_account;
     out.user_id = account.id;
-    if (account.has_its_email)
+    if (account.has_matching_email)
         out.email = account.email;
-    out.is_owner = account.has_its_email || !account.is_authors_note;
+    out.is_owner = account.has_matching_email || !account.is_id_entered_by_author;
     return out;
 }
 
@@ -198,7 +198,7 @@ void request_enrollment_syncs(
     if (identity.stepik_courses.empty())
         return;
     const std::int64_t id = std::stoll(identity.subject);
-    for (const auto& r : tx.exec(select_unread, id, identity.stepik_courses))
+    for (const auto& r : tx.exec(select_courses_to_sync, id, identity.stepik_courses))
         request_student_sync(tx, by, db::get<std::int64_t>(r, "course_id"), id, user_id);
 }
 
@@ -209,7 +209,7 @@ bool is_verified_stepik_account(db::transaction& tx, std::int64_t stepik_user_id
 
 bool is_enrolled_in_any_course(db::transaction& tx, std::int64_t stepik_user_id)
 {
-    return !tx.exec(select_listed, stepik_user_id).empty();
+    return !tx.exec(select_is_enrolled, stepik_user_id).empty();
 }
 
 stepik_account_match match_account_by_stepik(db::transaction& tx, const stepik_account& stepik_user)
@@ -274,11 +274,11 @@ void link_verified_stepik(db::transaction& tx, const actor& by, const base::uuid
     if (!proof)
         return;
     const auto account = find_matching_account(tx, proof->account);
-    ownership_proof shown;
-    shown.session_id = session_id;
+    ownership_proof ownership_in_session;
+    ownership_in_session.session_id = session_id;
     const auto identity = identity_of(proof->account);
     if (account && account->id == user_id &&
-        link_identity(tx, by, user_id, identity, shown) == link_result::linked)
+        link_identity(tx, by, user_id, identity, ownership_in_session) == link_result::linked)
         request_enrollment_syncs(tx, by, identity, user_id);
 }
 

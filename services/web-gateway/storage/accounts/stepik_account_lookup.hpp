@@ -49,7 +49,7 @@ struct stepik_sign_up_options
 
 identity identity_of(const stepik_account& stepik_user);
 
-// Requests a sync of those of `stepik_user.stepik_courses` that are new to us, or are read with the person's own token.
+// Requests a sync of those of `identity.stepik_courses` that are new to us, or are read with the person's own token.
 void request_enrollment_syncs(
     db::transaction& tx, const actor& by, const identity& identity, const base::uuid& user_id);
 

@@ -27,7 +27,7 @@ constexpr db::statement select_team_seller{"accounts.select_team_seller", R"(
 
 constexpr db::statement select_team{"accounts.select_team", R"(
     select u.id, btrim(u.first_name || ' ' || u.last_name) as name, u.email, v.permissions, m.user_id is not null as has_joined,
-      coalesce(m.permissions, '{}') || coalesce(s.permissions, '{}') as ticked
+      coalesce(m.permissions, '{}') || coalesce(s.permissions, '{}') as editable_permissions
     from accounts.v_team_members v join accounts.users u on u.id = v.user_id
     left join accounts.team_members m on m.course_id = v.course_id and m.user_id = v.user_id
     left join accounts.seller_permissions s on s.user_id = v.user_id and s.seller_id = $2::uuid
@@ -36,7 +36,7 @@ constexpr db::statement select_team{"accounts.select_team", R"(
 constexpr db::statement select_any_team{
     "accounts.select_any_team", "select from accounts.team_members where user_id = $1 limit 1"};
 
-constexpr db::statement select_works_in{"accounts.select_works_in", R"(
+constexpr db::statement select_is_course_staff{"accounts.select_is_course_staff", R"(
     select from accounts.team_members where course_id = $1 and user_id = $2
     union all select from accounts.user_roles where course_id = $1 and user_id = $2)"};
 
@@ -124,7 +124,7 @@ std::vector<team_member> list_team_members(
         out.push_back({db::get<base::uuid>(row, "id"),
             name_or_email(db::get<std::string>(row, "name"), email), display_email(email),
             permissions_from_names(db::get<std::vector<std::string>>(row, "permissions")),
-            permissions_from_names(db::get<std::vector<std::string>>(row, "ticked")),
+            permissions_from_names(db::get<std::vector<std::string>>(row, "editable_permissions")),
             db::get<bool>(row, "has_joined")});
     }
     return out;
@@ -137,7 +137,7 @@ bool is_in_any_team(db::transaction& tx, const base::uuid& user_id)
 
 bool is_course_staff(db::transaction& tx, std::int64_t course_id, const base::uuid& user_id)
 {
-    return !tx.exec(select_works_in, course_id, user_id).empty();
+    return !tx.exec(select_is_course_staff, course_id, user_id).empty();
 }
 
 void lock_team(db::transaction& tx, std::int64_t course_id)

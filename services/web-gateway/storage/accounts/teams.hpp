@@ -26,8 +26,8 @@ struct team_member
     bool has_joined = false; // false: the person has only `sales` here, from the team of another course
 };
 
-// Whose `sales` a person who manages the team gives: the person's own, and for an admin those of the course's first
-// author. Nullopt: the course has no author.
+// The seller on whose behalf `manager` grants the `sales` permission: the manager, if an author of the course, and
+// otherwise the course's first author. Nullopt: the course has no author.
 std::optional<base::uuid> find_team_seller(
     db::transaction& tx, std::int64_t course_id, const std::optional<base::uuid>& manager);
 
@@ -55,8 +55,8 @@ void set_member_permissions(db::transaction& tx, const actor& by, const std::opt
     std::int64_t course_id, const base::uuid& user_id, const std::set<right>& rights,
     non_member_policy policy);
 
-// Also ends the permissions of sellers in whose teams the person is no more, and revokes the keys with a scope that
-// the person may have no more. False: the person was not in the team.
+// Also removes the permissions from sellers in whose teams the person no longer is, and revokes the API keys with a
+// scope that the person may no longer have. False: the person was not in the team.
 bool remove_team_member(
     db::transaction& tx, const actor& by, std::int64_t course_id, const base::uuid& user_id);
 

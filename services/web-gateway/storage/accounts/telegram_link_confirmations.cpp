@@ -10,19 +10,19 @@ BOOST_DESCRIBE_STRUCT(link_candidate, (), (name, email, made_by, is_self_registe
 
 namespace {
 
-constexpr db::statement upsert_question{"accounts.upsert_question", R"(
+constexpr db::statement upsert_link_confirmation{"accounts.upsert_link_confirmation", R"(
     insert into accounts.telegram_link_confirmations (telegram_id, question_id, token_hash, user_ids, expires_at)
     values ($1, $2, $3, $4, now() + make_interval(mins => $5)) on conflict (telegram_id) do update set
       question_id = excluded.question_id, token_hash = excluded.token_hash, user_ids = excluded.user_ids,
       expires_at = excluded.expires_at)"};
 
-constexpr db::statement delete_question{"accounts.delete_question", R"(
+constexpr db::statement delete_link_confirmation{"accounts.delete_link_confirmation", R"(
     with taken as (delete from accounts.telegram_link_confirmations
       where telegram_id = $1 and question_id = $2 and expires_at > now() returning token_hash, user_ids)
     select token_hash, id from taken, unnest(user_ids) with ordinality as named (id, ordinal) order by ordinal)"};
 
 // An author chooses their own name, so the address is shown beside it.
-constexpr db::statement select_offered{"accounts.select_offered", R"(
+constexpr db::statement select_link_candidates{"accounts.select_link_candidates", R"(
     select btrim(u.first_name || ' ' || u.last_name) as name,
       case when u.email like '%.invalid' then '' else u.email end as email,
       concat_ws(', ', nullif(btrim(m.first_name || ' ' || m.last_name), ''),
@@ -43,7 +43,7 @@ base::uuid save_link_confirmation(
     db::transaction& tx, std::int64_t telegram_id, const link_confirmation& confirmation)
 {
     const auto id = base::new_uuid();
-    tx.exec(upsert_question, telegram_id, id,
+    tx.exec(upsert_link_confirmation, telegram_id, id,
         confirmation.token_hash ? db::param(db::bytea_param(*confirmation.token_hash)) : db::param(nullptr),
         confirmation.user_ids, link_confirmation_ttl.count());
     return id;
@@ -52,7 +52,7 @@ base::uuid save_link_confirmation(
 std::optional<link_confirmation> consume_link_confirmation(
     db::transaction& tx, std::int64_t telegram_id, const base::uuid& question_id)
 {
-    const auto rows = tx.exec(delete_question, telegram_id, question_id);
+    const auto rows = tx.exec(delete_link_confirmation, telegram_id, question_id);
     if (rows.empty())
         return std::nullopt;
     link_confirmation out;
@@ -64,7 +64,7 @@ std::optional<link_confirmation> consume_link_confirmation(
 
 std::vector<link_candidate> load_link_candidates(db::transaction& tx, const std::vector<base::uuid>& user_ids)
 {
-    return db::read_all<link_candidate>(tx.exec(select_offered, user_ids));
+    return db::read_all<link_candidate>(tx.exec(select_link_candidates, user_ids));
 }
 
 int purge_link_confirmations(db::transaction& tx, int limit)

@@ -55,7 +55,7 @@ constexpr db::statement delete_link_codes{
     "accounts.delete_link_codes", "delete from accounts.telegram_codes where user_id = $1"};
 
 constexpr db::statement select_any_phone{"accounts.select_any_phone",
-    "select exists (select 1 from accounts.users where phone is not null) as there_are"};
+    "select exists (select 1 from accounts.users where phone is not null) as has_any_phone"};
 
 constexpr db::statement delete_old_telegram_links{"accounts.delete_old_telegram_links",
     "delete from accounts.telegram_links where token_hash in"
@@ -135,7 +135,7 @@ telegram_code_result verify_telegram_code(
 
 bool any_user_has_phone(db::transaction& tx)
 {
-    return db::get<bool>(tx.exec(select_any_phone)[0], "there_are");
+    return db::get<bool>(tx.exec(select_any_phone)[0], "has_any_phone");
 }
 
 void delete_telegram_codes(db::transaction& tx, const base::uuid& user_id)

@@ -50,7 +50,7 @@ struct opened_invitation
     bool allows_merge = false;
     std::optional<std::int64_t> lesson_id{};
 };
-// The second consumes the invitation.
+// Both return nullopt for an invalid invitation. Consuming one also deletes the user's other invitations.
 std::optional<opened_invitation> find_telegram_invitation(db::transaction& tx, const std::string& token_hash);
 std::optional<opened_invitation> consume_telegram_invitation(
     db::transaction& tx, const std::string& token_hash);
@@ -81,7 +81,7 @@ telegram_code_result verify_telegram_code(
 
 // ---- A phone number, which Telegram vouches for (unclaimed_accounts.hpp has its accounts) ----
 
-bool any_user_has_phone(db::transaction& tx); // whether any user has a phone number
+bool any_user_has_phone(db::transaction& tx);
 
 // ----
 

@@ -23,9 +23,9 @@ constexpr db::statement select_by_phone{"accounts.select_by_phone", R"(
       order by row_number() over (partition by created_by order by id), id limit $2) u
     order by stepik_user_id is null, accounts.acts_as_author(created_by), id)"};
 
-// An address that another account holds and has verified brings its invitations there. Merging shows the owner to the
-// author. So an address that was verified before this transaction brings only those of authors who see the owner
-// anyway.
+// The unclaimed accounts to merge into $1. Skips addresses that another account has verified: their invitations belong
+// to that account. A merge reveals the owner to the inviting author, so an address that was verified before this
+// transaction claims only the invitations of authors who see the owner anyway.
 constexpr db::statement select_invitations{"accounts.select_invitations", R"(
     select u.id from accounts.users u
     where lower(u.email) = any (array(select lower(e) from unnest($2::text[]) as e)) and u.id <> $1

@@ -17,7 +17,7 @@
 
 namespace coursegate::web_gateway {
 
-// How many accounts one proof takes at most. Each author's first one goes before anybody's second.
+// The most accounts that one verification claims. By phone, each author's first account goes before anybody's second.
 inline constexpr int max_unclaimed_accounts = 10;
 
 // Locks the account until the transaction ends.

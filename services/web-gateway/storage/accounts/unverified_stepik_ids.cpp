@@ -13,7 +13,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 // For an author it looks only at the author's own accounts and courses, until such a course lists the ID.
-constexpr db::statement select_verdicts{"accounts.select_verdicts", R"(
+constexpr db::statement select_stepik_id_statuses{"accounts.select_stepik_id_statuses", R"(
     with writer as materialized (select accounts.is_only_author($1) as is_author, accounts.author_course_scope($1) as courses)
     select n.id, case when not w.is_author then
           exists (select from accounts.users u where u.stepik_user_id = n.id and u.id is distinct from $3)
@@ -22,13 +22,13 @@ constexpr db::statement select_verdicts{"accounts.select_verdicts", R"(
           or (l.courses <> '{}' and exists (select from accounts.users u where u.stepik_user_id = n.id
             and u.id is distinct from $3 and (u.stepik_id_scope_course_ids is null or u.stepik_id_scope_course_ids && l.courses))) end as is_duplicate,
       w.is_author and (l.courses = '{}'
-        or exists (select from accounts.users u where u.stepik_user_id = n.id and u.id is distinct from $3)) as waits
+        or exists (select from accounts.users u where u.stepik_user_id = n.id and u.id is distinct from $3)) as is_pending
     from writer w cross join unnest($2::bigint[]) as n (id)
     cross join lateral (select array(select e.course_id from learning.v_enrollments e
       where e.stepik_user_id = n.id and e.course_id = any (w.courses)) as courses) l)"};
 
 // If several authors entered the ID, the oldest entry wins.
-constexpr db::statement update_due{"accounts.update_due", R"(
+constexpr db::statement activate_due_stepik_ids{"accounts.activate_due_stepik_ids", R"(
     update accounts.users u set stepik_user_id = u.pending_stepik_user_id, pending_stepik_user_id = null,
       stepik_id_scope_course_ids = accounts.author_course_scope(u.created_by), updated_at = now()
     from (select distinct on (w.pending_stepik_user_id) w.id, w.pending_stepik_user_id from accounts.users w
@@ -66,25 +66,26 @@ std::map<std::int64_t, stepik_id_status> classify_stepik_ids(db::transaction& tx
     const std::vector<std::int64_t>& stepik_user_ids, const std::optional<base::uuid>& own_user_id)
 {
     std::map<std::int64_t, stepik_id_status> out;
-    for (const auto& r : tx.exec(select_verdicts, writer, stepik_user_ids, own_user_id))
+    for (const auto& r : tx.exec(select_stepik_id_statuses, writer, stepik_user_ids, own_user_id))
         out[db::get<std::int64_t>(r, "id")] = db::get<bool>(r, "is_duplicate") ? stepik_id_status::duplicate
-                                              : db::get<bool>(r, "waits")      ? stepik_id_status::pending
+                                              : db::get<bool>(r, "is_pending") ? stepik_id_status::pending
                                                                                : stepik_id_status::active;
     return out;
 }
 
 void activate_pending_stepik_ids(
-    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& user_ids)
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& stepik_user_ids)
 {
     actor by;
     by.principal = "stepik-sync";
-    for (const auto& r : tx.exec(update_due, user_ids)) {
+    for (const auto& r : tx.exec(activate_due_stepik_ids, stepik_user_ids)) {
         const auto id = db::get<base::uuid>(r, "id");
-        const auto number = db::get<std::int64_t>(r, "stepik_user_id");
-        write_audit(tx, by, "user.change", audit_user_name(id), nullptr, {{"stepik_user_id", number}});
-        publish_account_linked(tx, by, id, number);
+        const auto stepik_user_id = db::get<std::int64_t>(r, "stepik_user_id");
+        write_audit(
+            tx, by, "user.change", audit_user_name(id), nullptr, {{"stepik_user_id", stepik_user_id}});
+        publish_account_linked(tx, by, id, stepik_user_id);
     }
-    if (!user_ids) // the run of the one-minute timer
+    if (!stepik_user_ids) // the run of the one-minute timer
         claim_due_invitations(tx, by);
 }
 

@@ -29,9 +29,9 @@ std::map<std::int64_t, stepik_id_status> classify_stepik_ids(db::transaction& tx
     const std::vector<std::int64_t>& stepik_user_ids, const std::optional<base::uuid>& own_user_id = {});
 
 // Activates the pending IDs that their authors' courses list by now, each with an audit row and `account_linked`.
-// Idempotent. `user_ids`: only these IDs; nullopt: all. Without `user_ids` it also merges the invitations of people who have
-// come into their author's course.
+// Idempotent. `stepik_user_ids`: only these IDs; nullopt: all. With nullopt it also merges the invitations of people
+// who have come into their author's course.
 void activate_pending_stepik_ids(
-    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& user_ids = {});
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& stepik_user_ids = {});
 
 } // namespace coursegate::web_gateway

@@ -100,7 +100,7 @@ constexpr db::statement restrict_stepik_id{"accounts.restrict_stepik_id", R"(
     update accounts.users set stepik_id_scope_course_ids = accounts.author_course_scope(created_by)
     where id = $1 and stepik_verified_at is null)"};
 
-constexpr db::statement select_counts{"accounts.select_counts",
+constexpr db::statement select_stepik_id_applies{"accounts.select_stepik_id_applies",
     "select 1 from accounts.users where id = $1 and (stepik_id_scope_course_ids is null or $2 = any (stepik_id_scope_course_ids))"};
 
 constexpr db::statement extend_stepik_ids{"accounts.extend_stepik_ids",
@@ -179,17 +179,17 @@ bool check_email_conflict(db::transaction& tx, const actor& by, const std::strin
     return !scope.everybody;
 }
 
-// Puts the ID where it belongs in `account`, or refuses it.
+// Sets the ID in `account` as active or as pending. Throws for a duplicate.
 void assign_stepik_id(
     db::transaction& tx, const actor& by, user& account, const std::optional<std::int64_t>& id)
 {
     account.stepik_user_id = account.pending_stepik_user_id = std::nullopt;
     if (!id)
         return;
-    const auto verdict = classify_stepik_ids(tx, by.name(), {*id}, account.id).at(*id);
-    if (verdict == stepik_id_status::duplicate)
+    const auto status = classify_stepik_ids(tx, by.name(), {*id}, account.id).at(*id);
+    if (status == stepik_id_status::duplicate)
         throw duplicate_field_error("stepik_user_id");
-    (verdict == stepik_id_status::pending ? account.pending_stepik_user_id : account.stepik_user_id) = id;
+    (status == stepik_id_status::pending ? account.pending_stepik_user_id : account.stepik_user_id) = id;
 }
 
 // When an admin enters the ID that an author had entered, the admin confirms it.
@@ -208,21 +208,21 @@ created_user create_user(
     db::transaction& tx, const base::keyring& keys, const actor& by, const new_user& params)
 {
     const auto id = base::new_uuid();
-    user numbers;
-    numbers.id = id;
+    user with_stepik_ids;
+    with_stepik_ids.id = id;
     const auto check = [&] {
         const bool may_share =
             check_email_conflict(tx, by, params.email, params.is_email_proved, std::nullopt);
-        assign_stepik_id(tx, by, numbers, params.stepik_user_id);
+        assign_stepik_id(tx, by, with_stepik_ids, params.stepik_user_id);
         return may_share;
     };
     const bool may_share = check();
     const auto code = initial_access_code(params);
     const auto days = params.first_code ? std::optional(imported_code_ttl.count()) : std::nullopt;
     const auto inserted = tx.exec(insert_user, id, params.email, params.first_name, params.last_name,
-        numbers.stepik_user_id, params.locale, by.name(), params.phone,
+        with_stepik_ids.stepik_user_id, params.locale, by.name(), params.phone,
         params.is_locale_given || params.locale != new_user().locale, access_code_hmac_param(keys, id, code),
-        days, numbers.pending_stepik_user_id, may_share, params.is_locale_given);
+        days, with_stepik_ids.pending_stepik_user_id, may_share, params.is_locale_given);
     if (inserted.empty()) {
         check(); // the insert has waited for a concurrent one, which the checks see now
         throw request_error(
@@ -299,7 +299,7 @@ void restrict_unverified_stepik_id(db::transaction& tx, const base::uuid& id)
 
 bool stepik_id_applies_to_course(db::transaction& tx, const base::uuid& id, std::int64_t course_id)
 {
-    return !tx.exec(select_counts, id, course_id).empty();
+    return !tx.exec(select_stepik_id_applies, id, course_id).empty();
 }
 
 void extend_stepik_ids_to_course(

@@ -50,7 +50,8 @@ created_user rotate_access_code(
     db::transaction& tx, const base::keyring& keys, const actor& by, const base::uuid& id);
 
 std::optional<user> find_user(db::transaction& tx, const base::uuid& id);
-// Several accounts may have one address; this is the first that `scope` has, by who holds the address.
+// Several accounts may have one address; of those in `scope`, this prefers the one that is no duplicate, then a
+// verified one.
 std::optional<user> find_user_by_email(
     db::transaction& tx, const std::string& email, const student_scope& scope = whole_school);
 std::optional<user> find_user_by_stepik_id(db::transaction& tx, std::int64_t stepik_user_id);

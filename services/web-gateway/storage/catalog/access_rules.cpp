@@ -17,7 +17,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Taking a rule back locks what it has unlocked since set_at, so other days do not make it a new rule.
+// set_at stays if only `days` changes. An author who later replaces the rule can lock what it has unlocked since
+// set_at, and that must cover the rule's whole life.
 constexpr db::statement upsert_rule{"catalog.upsert_rule", R"(
     insert into catalog.access_rules (course_id, scope, scope_id, rule, days) values ($1, $2, $3, $4, $5)
     on conflict (course_id, scope, scope_id) do update set rule = excluded.rule, days = excluded.days,

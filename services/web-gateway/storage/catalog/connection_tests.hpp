@@ -17,7 +17,7 @@ struct probe_status
 {
     bool is_running = false; // or waiting to start
     bool has_report = false;
-    bool awaits_videos = false;                    // it runs again by itself once the course has two
+    bool awaits_videos = false;                    // it runs again once the course has two videos
     std::optional<base::time_point> finished_at{}; // nullopt: there is no result yet
     probe::summary summary{};
 };

@@ -54,8 +54,9 @@ constexpr db::statement update_course{"catalog.update_course", R"(
       unlock_on_review = $14, updated_at = now()
     where course_id = $1 returning *, boomstream_api_key_ciphertext is not null as has_boomstream_key)"};
 
-// $2: the new end. A student's own date replaces it, but a purchase lasts up to the later of the two.
-constexpr db::statement count_open{"catalog.count_open", R"(
+// Counts the people who would lose videos earlier if the course's access ended at $2. A student's own expiry date
+// overrides the course's, except that a purchase lasts until the later of the two.
+constexpr db::statement count_students_losing_access{"catalog.count_students_losing_access", R"(
     select count(distinct g.user_id)::int as people
     from access.v_grants g join catalog.courses c using (course_id) left join accounts.student_expiries own using (user_id, course_id)
     where course_id = $1 and g.state = 'confirmed' and coalesce(c.access_until > now(), true)
@@ -124,8 +125,8 @@ bool decrypts_to(const base::keyring& keys, const char* column, std::int64_t cou
     const std::string& ciphertext, const base::secret& value)
 {
     const auto row = std::to_string(course_id);
-    const auto opened = keys.decrypt({courses_table, column, row}, ciphertext);
-    return opened.has_value() && *opened == value;
+    const auto decrypted = keys.decrypt({courses_table, column, row}, ciphertext);
+    return decrypted.has_value() && *decrypted == value;
 }
 
 nlohmann::json audit_snapshot(const course_with_keys& stored)
@@ -253,10 +254,10 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
         blank.course.state = course_state::connected;
         const auto created = apply_settings(keys, blank, desired, source);
         if (dry_run)
-            return {created.course, true, true};
+            return {.course = created.course, .created = true, .changed = true};
         const auto inserted = write_course(tx, insert_course, created);
         if (!inserted.empty()) {
-            const put_course_result out{read_course(inserted[0]), true, true};
+            const put_course_result out{.course = read_course(inserted[0]), .created = true, .changed = true};
             record_key_owner(tx, keys, by, desired);
             inherit_player_status(tx, keys, desired.id);
             if (out.course.default_subscription)
@@ -300,7 +301,8 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
     if (!out.changed)
         return out;
     if (const auto& end = after.course.access_until; ends_earlier(before->course, after.course)) {
-        out.students_losing_access = db::get<int>(tx.exec(count_open, desired.id, *end)[0], "people");
+        out.students_losing_access =
+            db::get<int>(tx.exec(count_students_losing_access, desired.id, *end)[0], "people");
         out.students_outlasting =
             db::read_all<outlasting_student>(tx.exec(select_outlasting, desired.id, *end));
     }
@@ -386,14 +388,14 @@ course_keys load_course_keys(db::transaction& tx, const base::keyring& keys, std
     if (rows.empty())
         return out;
     const auto row = std::to_string(course_id);
-    const auto open = [&](const char* column) -> std::optional<base::secret> {
+    const auto decrypt_column = [&](const char* column) -> std::optional<base::secret> {
         if (rows[0][column].is_null())
             return std::nullopt;
-        const auto opened = keys.decrypt({courses_table, column, row}, db::get_bytes(rows[0], column));
-        return opened.has_value() ? std::optional(*opened) : std::nullopt;
+        const auto decrypted = keys.decrypt({courses_table, column, row}, db::get_bytes(rows[0], column));
+        return decrypted.has_value() ? std::optional(*decrypted) : std::nullopt;
     };
-    out.stepik_client_secret = open("stepik_client_secret_ciphertext");
-    out.boomstream_api_key = open("boomstream_api_key_ciphertext");
+    out.stepik_client_secret = decrypt_column("stepik_client_secret_ciphertext");
+    out.boomstream_api_key = decrypt_column("boomstream_api_key_ciphertext");
     return out;
 }
 

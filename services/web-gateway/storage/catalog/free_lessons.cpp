@@ -39,12 +39,13 @@ constexpr db::statement select_free_problems{"access.select_free_problems", R"(
 constexpr db::statement set_free_subscription{"catalog.set_free_subscription",
     "update catalog.courses set free_lessons_subscription_code = $2 where course_id = $1"};
 
-constexpr db::statement replace_free{"catalog.replace_free", R"(
+constexpr db::statement replace_free_lessons{"catalog.replace_free_lessons", R"(
     with gone as (delete from catalog.free_lessons where course_id = $1 and lesson_id <> all ($2::bigint[]))
     insert into catalog.free_lessons (course_id, lesson_id) select $1, unnest($2::bigint[])
     on conflict (course_id, lesson_id) do update set requested_at = now())"};
 
-// The catalog is asked, too, so that the page closes with the author's own commit.
+// Joins the author's requests as well as boomstream-grant's views, so that the public page closes as soon as the author
+// stops offering the lesson.
 constexpr db::statement select_free_videos{"catalog.select_free_videos", R"(
     select c.title as course_title, coalesce(s.lesson_title, '') as lesson_title, m.title, m.part, m.boom_media, f.hash,
       v.poster_id, coalesce((select nullif(path, '') from access.v_reserved_courses r where r.course_id = $1
@@ -89,7 +90,7 @@ void put_free_lessons(db::transaction& tx, const actor& by, std::int64_t course_
     }
     if (!code && !lessons.empty())
         request_subscription(tx, course_id, subscription_audience::visitors);
-    tx.exec(replace_free, course_id, lessons);
+    tx.exec(replace_free_lessons, course_id, lessons);
     if (before.ticked != lessons || before.subscription_code != code)
         write_audit(tx, by, "course.free_lessons", "course/" + std::to_string(course_id),
             {{"free_lessons", before.ticked}, {"subscription_code", site::json_of(before.subscription_code)}},

@@ -1,5 +1,5 @@
-// Lessons that play for visitors. boomstream-grant creates the visitors' buyers and publishes how far it is. Every
-// write stores its audit row and its event in the caller's transaction.
+// Lessons that play for visitors. boomstream-grant creates the visitors' buyers and publishes its progress. Every write
+// stores its audit row and its event in the caller's transaction.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -33,9 +33,9 @@ struct free_lesson_status
 // The course must exist.
 free_lesson_status free_lesson_status_of(db::transaction& tx, std::int64_t course_id);
 
-// Makes exactly these lessons play for visitors, and repeats what Boomstream has refused. Without a `subscription` the
-// stored one stays, or one is requested. Throws `request_error`: lesson_not_found, naming `field`, or invalid_value, naming
-// subscription_code.
+// Makes exactly these lessons play for visitors, and retries the videos that Boomstream has refused. Without a
+// `subscription` the stored one stays, or one is requested. Throws `request_error`: lesson_not_found, naming `field`,
+// or invalid_value, naming subscription_code.
 void put_free_lessons(db::transaction& tx, const actor& by, std::int64_t course_id,
     std::vector<std::int64_t> lessons, const std::optional<std::string>& subscription,
     const std::string& field);

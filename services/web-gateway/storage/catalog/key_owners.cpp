@@ -14,6 +14,8 @@ BOOST_DESCRIBE_STRUCT(key_holder, (), (course_id, course_title, provider, subscr
 
 namespace {
 
+// $3 and $4: whether the Stepik keys and the Boomstream key were entered. former_author_id is cleared once each key is
+// either new or belongs to a current author.
 constexpr db::statement update_key_owners{"catalog.update_key_owners", R"(
     with authors as (select user_id from accounts.user_roles where course_id = $1)
     update catalog.courses set stepik_keys_owner_id = case when $3::boolean then $2::uuid else stepik_keys_owner_id end,

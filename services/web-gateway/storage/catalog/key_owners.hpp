@@ -25,18 +25,18 @@ struct key_holder
     std::int64_t course_id = 0;
     std::string course_title;
     key_provider provider = key_provider::stepik;
-    // One that the course uses, and that its key must therefore see.
+    // A subscription of the course, against which a new Boomstream key is verified.
     std::optional<std::string> subscription{};
 };
 
-// For the keys that `entered` has.
+// Records `by` as the owner of each key in `entered`, and stores the key's HMAC.
 void record_key_owner(
     db::transaction& tx, const base::keyring& keys, const actor& by, const course_settings& entered);
-// For the keys that were entered before their HMACs were stored.
+// Stores the HMACs of keys that were entered before HMACs were kept. Equal HMACs show which courses share a key.
 void add_missing_key_hmacs(db::transaction& tx, const base::keyring& keys);
 
-// For each key of the course that is this person's: all courses that hold it from them and whose keys they may still
-// edit, with this one, in the order of their IDs.
+// For each key of the course that belongs to this person: all courses, including this one, that use the same key and
+// whose keys the person may still edit. Ordered by course ID.
 std::vector<key_holder> list_key_holders(
     db::transaction& tx, const base::uuid& user_id, std::int64_t course_id);
 

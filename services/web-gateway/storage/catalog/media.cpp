@@ -37,7 +37,8 @@ constexpr db::statement insert_media{"catalog.insert_media", R"(
     from unnest($2::bigint[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::text[], $8::text[])
       as new(lesson_id, part, boom_media, subscription_code, title, previous, moved_from))"};
 
-// Matches the renamed lessons of a copy. A video's code is no secret, so only the same line of copies is searched.
+// In a copied course, a lesson that gets the video of a lesson in an older cohort is recorded as that lesson's copy,
+// even if it was renamed. Anybody may know a video's code, so only cohorts of the same original are searched.
 constexpr db::statement match_origins_by_video{"catalog.match_origins_by_video", R"(
     insert into catalog.lesson_origins (course_id, lesson_id, origin_id, is_by_video)
     select distinct on (own.lesson_id) c.course_id, own.lesson_id, coalesce(o.origin_id, m.lesson_id), true

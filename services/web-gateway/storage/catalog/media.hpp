@@ -51,13 +51,13 @@ void remove_previous_videos(
 void move_videos(
     db::transaction& tx, const actor& by, const course& course, std::int64_t from, std::int64_t to);
 
-// Its event has boomstream-grant check the video again.
+// Writes the audit row, and emits lesson_media_changed, so that boomstream-grant checks the video again.
 void record_added_to_subscription(
     db::transaction& tx, const actor& by, std::int64_t course_id, const media_part& video);
 
 // Lessons that were added on Stepik, and about whose video the author has not decided.
 std::vector<std::int64_t> list_lessons_awaiting_video(db::transaction& tx, std::int64_t course_id);
-// Does nothing for any other lesson.
+// Ignores lessons that list_lessons_awaiting_video() does not return.
 void mark_as_needing_no_video(db::transaction& tx, const actor& by, std::int64_t course_id,
     const std::vector<std::int64_t>& lesson_ids);
 

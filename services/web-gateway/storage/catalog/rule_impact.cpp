@@ -63,14 +63,14 @@ student_status read_student_status(const pqxx::row& row,
     out.own_end = db::get_optional<base::time_point>(row, "own_end");
     out.is_closed = db::get<bool>(row, "is_closed");
     out.lessons.resize(positions.size());
-    const auto each = [&](const char* column, const auto& note) {
+    const auto for_lessons_in = [&](const char* column, const auto& update) {
         for (const auto id :
             db::get_optional<std::vector<std::int64_t>>(row, column).value_or(std::vector<std::int64_t>()))
             if (const auto position = positions.find(id); position != positions.end())
-                note(out.lessons[position->second]);
+                update(out.lessons[position->second]);
     };
-    each("passed", [](lesson_status& l) { l.passed = true; });
-    each("in_review", [](lesson_status& l) { l.in_review = true; });
+    for_lessons_in("passed", [](lesson_status& l) { l.passed = true; });
+    for_lessons_in("in_review", [](lesson_status& l) { l.in_review = true; });
     if (const auto history = db::get_optional<std::string>(row, "history")) {
         const auto held = courses::replay_unlocks(courses::parse_unlock_history(*history), moves);
         for (const auto& [lesson_id, position] : positions)
@@ -88,15 +88,16 @@ rule_impact compute_rule_impact(db::transaction& tx, const course& course, const
     std::size_t limit, const std::vector<lesson>* redated)
 {
     const auto now = base::now();
-    courses::course sold = course;
-    sold.reserved = courses::load_reservation(tx, course.id);
-    const auto old_terms = unlock_conditions_of(media.structure, before, media.existing);
-    const auto new_terms = unlock_conditions_of(redated ? *redated : media.structure, after, media.existing);
+    courses::course with_reservation = course;
+    with_reservation.reserved = courses::load_reservation(tx, course.id);
+    const auto old_conditions = unlock_conditions_of(media.structure, before, media.existing);
+    const auto new_conditions =
+        unlock_conditions_of(redated ? *redated : media.structure, after, media.existing);
     std::unordered_map<std::int64_t, std::size_t> positions;
-    for (std::size_t i = 0; i < old_terms.size(); ++i)
-        positions.emplace(old_terms[i].lesson_id, i);
+    for (std::size_t i = 0; i < old_conditions.size(); ++i)
+        positions.emplace(old_conditions[i].lesson_id, i);
     const auto moves = courses::load_video_moves(tx, course.id);
-    const rule_change change{old_terms, new_terms,
+    const rule_change change{old_conditions, new_conditions,
         former_rule_times(media.structure, before, after, load_rule_times(tx, course.id))};
     rule_impact out;
     std::optional<base::uuid> last;
@@ -105,10 +106,11 @@ rule_impact compute_rule_impact(db::transaction& tx, const course& course, const
         for (const auto& row : rows) {
             const auto student = read_student_status(row, positions, moves);
             const auto user_id = db::get<base::uuid>(row, "id");
-            for (const auto lesson_id : lessons_unlocked_only_by(sold, change, student, now))
+            for (const auto lesson_id : lessons_unlocked_only_by(with_reservation, change, student, now))
                 if (out.lockable.size() <= max_lockable)
                     out.lockable.push_back({user_id, lesson_id});
-            auto gained = newly_unlocked_lessons(sold, old_terms, new_terms, student, now);
+            auto gained =
+                newly_unlocked_lessons(with_reservation, old_conditions, new_conditions, student, now);
             const bool outside = is_outside_course(student);
             if (gained.empty() || (outside && !sees_everybody))
                 continue;

@@ -21,7 +21,8 @@ struct affected_person
     std::vector<std::int64_t> lessons;
 };
 
-// Each is a request, and all are written in the transaction that saves the rule.
+// The most lessons of students that one change may lock. Each takes a request, and all are written in the transaction
+// that saves the rule.
 inline constexpr std::size_t max_lockable = 20'000;
 
 struct rule_impact
@@ -30,11 +31,12 @@ struct rule_impact
     int people_count = 0;                // all, including outsiders
     int unenrolled_count = 0;            // people unrelated to the course
     std::map<std::int64_t, int> per_lesson;
-    std::vector<user_lesson> lockable; // unlocked only by the former rule; it ends after max_lockable + 1
+    std::vector<user_lesson> lockable; // unlocked only by the former rule; cut off at max_lockable + 1
 };
 
-// Counts the lessons with a video that would unlock at once, for people with a Boomstream code. With `sees_everybody`
-// outsiders count, too: their number is that of the whole school. `redated` are the lessons after a change of dates.
+// Finds who would unlock which lessons at once if the rules `after` replaced `before`. People unrelated to the course
+// count only with `sees_everybody`, because their number reveals the size of the whole school. For a change of dates,
+// `redated` has the lessons with their new dates.
 rule_impact compute_rule_impact(db::transaction& tx, const course& course, const media_catalog& media,
     const std::vector<access_rule>& before, const std::vector<access_rule>& after, bool sees_everybody,
     std::size_t limit, const std::vector<lesson>* redated = nullptr);

@@ -14,7 +14,7 @@ BOOST_DESCRIBE_STRUCT(setup_checklist, (),
 
 namespace {
 
-constexpr db::statement select_steps{"catalog.select_steps", R"(
+constexpr db::statement select_setup_checklists{"catalog.select_setup_checklists", R"(
     select c.course_id, l.lessons, l.with_video, e.students, e.with_account, c.lesson_link_used_at is not null as has_used_link,
       exists (select from accounts.users u where u.id = $2 and u.telegram_verified_at is not null) as has_telegram
     from catalog.courses c
@@ -31,7 +31,8 @@ constexpr db::statement select_steps{"catalog.select_steps", R"(
 constexpr db::statement mark_checklist_dismissed{"catalog.mark_checklist_dismissed",
     "update catalog.courses set checklist_dismissed_at = now() where course_id = $1 and checklist_dismissed_at is null"};
 
-// A student does not wait for an author who is editing the course. The next one is recorded instead.
+// SKIP LOCKED keeps a student's request from waiting while an author edits the course. The next click is recorded
+// instead.
 constexpr db::statement mark_lesson_link_used{"catalog.mark_lesson_link_used", R"(
     update catalog.courses set lesson_link_used_at = now() where course_id = (select course_id from catalog.courses
       where course_id = $1 and lesson_link_used_at is null for no key update skip locked))"};
@@ -41,7 +42,8 @@ constexpr db::statement mark_lesson_link_used{"catalog.mark_lesson_link_used", R
 std::vector<setup_checklist> load_setup_checklists(
     db::transaction& tx, const std::vector<std::int64_t>& courses, const base::uuid& viewer_id)
 {
-    auto out = db::read_all<setup_checklist>(tx.exec(select_steps, courses, viewer_id, max_students_counted));
+    auto out = db::read_all<setup_checklist>(
+        tx.exec(select_setup_checklists, courses, viewer_id, max_students_counted));
     const bool lacks_name = !out.empty() && load_branding(tx).name.empty() && may_brand_school(tx, viewer_id);
     for (auto& steps : out) {
         steps.lacks_school_name = lacks_name;

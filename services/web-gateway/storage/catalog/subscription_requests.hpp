@@ -13,8 +13,8 @@
 
 namespace coursegate::web_gateway {
 
-// Call it with the course's lock, when the course lacks this subscription. A request that has failed begins again under its
-// name. One that is under way stays as it is.
+// Call it with the course's lock, when the course lacks this subscription. A failed request is restarted with the same
+// subscription name. One that is under way stays as it is.
 void request_subscription(db::transaction& tx, std::int64_t course_id, subscription_audience audience);
 
 struct subscription_request
@@ -28,16 +28,17 @@ struct subscription_request
     std::vector<std::string> added_videos{};
 };
 
-// None is due while its course has no key, or while writes to Boomstream are paused.
+// Claims one due request with a lease of 40 seconds. None is due while its course has no key, or while writes to
+// Boomstream are paused.
 std::optional<subscription_request> claim_subscription_request(db::transaction& tx);
 extern const db::due_condition subscription_request_is_due;
 
-// What follows an attempt.
+// When a request is attempted next.
 enum class next_attempt
 {
-    at_lease_end, // this one goes on
+    at_lease_end, // the current attempt continues, and keeps its lease
     at_once,
-    later, // after as long as the request has taken so far
+    later, // with exponential backoff, up to 5 minutes
     never, // Boomstream has refused
 };
 BOOST_DESCRIBE_ENUM(next_attempt, at_lease_end, at_once, later, never)

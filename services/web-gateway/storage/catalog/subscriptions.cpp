@@ -37,7 +37,7 @@ constexpr db::statement assign_videos{"catalog.assign_videos", R"(
     select distinct lesson_id from changed order by 1)"};
 
 // The course's row is locked first, as by all other writers of its subscriptions.
-constexpr db::statement take_type_check{"catalog.take_type_check", R"(
+constexpr db::statement claim_type_check{"catalog.claim_type_check", R"(
     update catalog.subscriptions set check_at = now() + case when kind is not null then interval '1 hour'
         else least(greatest(now() - set_at, interval '2 seconds'), interval '5 minutes') end
     where course_id = (select c.course_id from catalog.subscriptions s join catalog.courses c using (course_id)
@@ -92,7 +92,7 @@ void apply_subscription_change(
 
 std::optional<std::int64_t> claim_due_type_check(db::transaction& tx)
 {
-    return db::get_first<std::int64_t>(tx.exec(take_type_check), "course_id");
+    return db::get_first<std::int64_t>(tx.exec(claim_type_check), "course_id");
 }
 
 std::vector<subscription_dependents> list_subscription_dependents(db::transaction& tx, std::int64_t course_id)

@@ -33,13 +33,13 @@ struct subscription_status
 // The course must exist.
 subscription_status subscription_status_of(db::transaction& tx, std::int64_t course_id);
 
-// Puts the videos of `change` into its subscription, which is stored as single. They name it themselves unless it
-// is the default of `course`. Stores the audit rows and the events in the caller's transaction.
+// Puts the videos of `change` into its subscription, which is stored as single. Each video stores the subscription's
+// code, unless that is the default of `course`. Stores the audit rows and the events in the caller's transaction.
 void apply_subscription_change(
     db::transaction& tx, const actor& by, const course& course, const subscription_change& change);
 
-// A course whose types are due to be read from Boomstream; nullopt if there is none. Schedules the next reading:
-// in an hour, or for an unknown type after a delay that doubles from 2 seconds to 5 minutes.
+// Claims a course whose subscription types are due to be read from Boomstream; nullopt if there is none. Schedules the
+// next reading: in an hour, or for an unknown type after a delay that doubles from 2 seconds to 5 minutes.
 std::optional<std::int64_t> claim_due_type_check(db::transaction& tx);
 
 extern const db::due_condition type_check_is_due;

@@ -1,4 +1,5 @@
-// Requests of the staff to play a video. boomstream-grant reads them, and keeps a buyer for each until it ends.
+// Requests of the staff to play a video. boomstream-grant reads them, and keeps a temporary Boomstream buyer for each
+// until the preview ends.
 #pragma once
 
 #include "domain/catalog/media_map.hpp"

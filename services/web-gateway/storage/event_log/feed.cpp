@@ -37,7 +37,8 @@ constexpr db::statement select_unsettled{"accounts.select_unsettled",
     "select exists (select 1 from accounts.event_log where xid >= "
     "pg_snapshot_xmin(pg_current_snapshot())) as unsettled, $1::xid8 > pg_snapshot_xmin(pg_current_snapshot()) as is_ahead"};
 
-constexpr db::statement select_end{"accounts.select_end", "select pg_current_snapshot()::text as snapshot"};
+constexpr db::statement select_current_snapshot{
+    "accounts.select_current_snapshot", "select pg_current_snapshot()::text as snapshot"};
 
 constexpr db::statement select_feed_since{"accounts.select_feed_since",
     "select xid, seq - 1 as seq from accounts.event_log where recorded_at >= $1 order by xid, seq limit 1"};
@@ -106,7 +107,7 @@ feed_page read_feed(
 feed_cursor feed_end_cursor(db::transaction& tx)
 {
     // "xmin:xmax:running,running,…"
-    const auto text = db::get<std::string>(tx.exec(select_end)[0], "snapshot");
+    const auto text = db::get<std::string>(tx.exec(select_current_snapshot)[0], "snapshot");
     std::vector<std::uint64_t> numbers;
     for (const char* position = text.data(); position < text.data() + text.size();) {
         const auto [end, error] =

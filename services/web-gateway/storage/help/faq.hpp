@@ -57,7 +57,7 @@ std::vector<public_faq_entry> load_public_faq(
 
 // These throw `request_error`: not_found as above, or naming "question" or "answer".
 
-// Appends `params` (list, question, answer). Returns the entry that is there if the list has the same one.
+// Appends `params` (list, question, answer). If the list already has an identical entry, returns that one.
 faq_entry add_faq_entry(db::transaction& tx, const actor& by, const staff_member& staff, faq_entry params);
 
 struct faq_change

@@ -68,7 +68,7 @@ constexpr db::statement select_courses_to_ask{"accounts.select_courses_to_ask", 
     where title <> '' or choices = 1
     order by 2, 1)"};
 
-// One person's messages wait for each other, and for the end of the account, so that the limits hold.
+// Serializes one person's messages, so that the daily limits hold, and blocks a concurrent deletion of the account.
 constexpr db::statement lock_asker{"accounts.lock_asker",
     R"(
     select pg_advisory_xact_lock(hashtextextended('accounts.asker/' || mailbox_id, 0))
@@ -100,7 +100,7 @@ constexpr db::statement update_question_answered{"accounts.update_question_answe
         select from accounts.question_messages where question_id = $1 and ordinal > $2 and not is_answer) then waiting_since end
     where question_id = $1)"};
 
-// The school's admins answer for the school, and for a course that has nobody.
+// The school's admins answer for the school, and for a course without an author or a team member who may answer.
 constexpr db::statement select_answerers{"accounts.select_answerers", R"(
     with own as (select user_id from accounts.user_roles where role = 'author' and course_id = $1
       union select user_id from accounts.v_team_members where course_id = $1 and 'students' = any (permissions))
@@ -181,7 +181,7 @@ void notify_asker_of_answer(
         msg("Your question has been answered"),
         msg("If anything is still unclear, reply in the same conversation."));
     notification.course_id = question.course_id;
-    // A reply in a chat comes to people who want no notifications, too.
+    // A person who asked in the bot gets the reply there even if they have turned notifications off.
     notification.urgent = question.replies_in_bot;
     notification.set_link(
         "/help/questions/" + base::to_string(question.question_id), msg("View conversation"));
@@ -255,7 +255,8 @@ base::uuid ask_question(db::transaction& tx, const new_question& params)
         throw request_error(error_kind::not_found, slug::course_not_found, "Course not found.", "course_id");
     tx.exec(lock_question, id);
     const auto question = load_own_question(tx, params.user_id, id);
-    const auto deduplication_key = add_question_message(tx, question, false, std::nullopt, params.text);
+    const auto deduplication_key =
+        add_question_message(tx, question, /*is_answer=*/false, /*written_by=*/std::nullopt, params.text);
     tx.exec(update_question_asked, id, params.bot);
     if (!question.waiting_since)
         notify_staff_of_question(tx, require_question(tx, {.question_id = id}), deduplication_key);
@@ -279,7 +280,8 @@ void answer_question(db::transaction& tx, const actor& by, const staff_member& s
     if (!text && !question.waiting_since)
         return;
     if (text)
-        notify_asker_of_answer(tx, question, add_question_message(tx, question, true, staff.user_id, *text));
+        notify_asker_of_answer(
+            tx, question, add_question_message(tx, question, /*is_answer=*/true, staff.user_id, *text));
     tx.exec(update_question_answered, question_id,
         seen_messages.value_or(static_cast<int>(question.messages.size())));
     write_audit(tx, by, text ? "question.answer" : "question.close",

@@ -66,7 +66,7 @@ struct question_search
 // Those that wait come first, the oldest on top; then the others, the newest on top.
 std::vector<question_thread> find_questions(db::transaction& tx, const question_search& search);
 
-// These throw `request_error` (not_found) for a question that the caller may not see.
+// These two throw `request_error` (not_found) for a question that the caller may not see.
 question_thread load_own_question(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& question_id);
 question_thread question_for_staff(
@@ -112,7 +112,7 @@ void answer_question(db::transaction& tx, const actor& by, const staff_member& s
 
 // For an account merge.
 void move_questions(db::transaction& tx, const base::uuid& target_id, const base::uuid& source_id);
-// For a deleted account: deletes its questions, and its list for all own courses. Its answers stay, unsigned.
+// For a deleted account: deletes its questions, and its FAQ list as an author. Its answers stay, unsigned.
 void delete_user_questions(db::transaction& tx, const base::uuid& user_id);
 
 // Deletes up to `limit` questions without a message for 180 days; returns how many.

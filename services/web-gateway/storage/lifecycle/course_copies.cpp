@@ -73,7 +73,7 @@ constexpr db::statement select_lesson_copies{"catalog.select_lesson_copies", R"(
     where asked.course_id = $1 and coalesce(o.origin_id, s.lesson_id) = coalesce(own.origin_id, $2)
     order by c.connected_at desc, s.is_removed, 2)"};
 
-// Leaves alone what the author has attached in the meantime.
+// Skips the lessons and videos that the author has attached since the copy was started.
 std::vector<media_part> copied_videos(
     std::vector<media_part> original, const std::vector<media_part>& attached, const lesson_matches& matches)
 {
@@ -98,7 +98,8 @@ int days_to_shift(db::transaction& tx, std::int64_t source_id, const std::string
         throw validation_error("first_unlock_date",
             texts::msg("That course has unlock dates. Select the day of the first one in the copy."));
     const auto first = std::ranges::min(dates, {}, &unlock_date_entry::not_before);
-    // A copy has no preview, and what a mistyped year unlocks would stay unlocked.
+    // Reject a day in the past: a copy is saved without a preview, and the videos that a mistyped year unlocks would
+    // stay unlocked.
     if (site::calendar_days_until(base::now(), first.time_zone, first_unlock_date, "first_unlock_date") < 0)
         throw validation_error("first_unlock_date",
             texts::msg(
@@ -107,7 +108,7 @@ int days_to_shift(db::transaction& tx, std::int64_t source_id, const std::string
         first.not_before, first.time_zone, first_unlock_date, "first_unlock_date");
 }
 
-// Leaves alone what the author has dated in the meantime.
+// Keeps the dates that the author has set since the copy was started.
 void copy_unlock_dates(
     db::transaction& tx, const actor& by, std::int64_t copy_id, const course_calendar& copied)
 {
@@ -201,7 +202,7 @@ void finish_course_copy(db::transaction& tx)
         request_subscription(tx, copy.id, subscription_audience::visitors);
     put_media(tx, by, copy,
         copied_videos(load_course_media(tx, source_id), load_course_media(tx, copy.id), matches),
-        std::nullopt, false);
+        /*whole_lesson=*/std::nullopt, /*dry_run=*/false);
 }
 
 std::vector<lesson_copy> list_lesson_copies(

@@ -43,7 +43,8 @@ constexpr std::pair<std::string_view, std::string_view> obstacle_texts[] = {
         msg("This transfer would give the whole shop to a co-author or team member of its other courses. Ask an administrator to remove that person there, or to give them the same role in this course.")},
 };
 
-// An address counts if its owner has verified it, or if an admin has written it.
+// The offer names an email address. The user $2 matches it only if they have verified that address, or an admin has
+// entered it.
 constexpr db::statement select_transfer{"catalog.select_transfer", R"(
     select * from catalog.transfers t where course_id = $1 and expires_at > now()
       and ($2::uuid is null or author_id is distinct from $2 and exists (select from accounts.users u

@@ -11,7 +11,8 @@ BOOST_DESCRIBE_STRUCT(
 
 namespace {
 
-// A slice whose view forgets `since` must not stop the menu, and with the menu the readiness of the whole site.
+// Each column is coalesced: a null in one slice's view would fail the staff menu, and with it the site's readiness
+// check.
 constexpr db::statement select_agenda_items{"accounts.select_agenda_items", R"(
     select kind, courses, count(*) as count, coalesce(min(since), now()) as since,
       coalesce((array_agg(path order by since))[1], '') as path,

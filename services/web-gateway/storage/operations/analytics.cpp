@@ -46,8 +46,8 @@ constexpr db::statement select_lessons{"learning.select_lessons", R"(
     where s.course_id = $1 and not s.is_removed
     order by s.module_position, s.lesson_position, s.lesson_id)"};
 
-// Counts the same people. Nothing is open when access has ended. A student may have several grants of a lesson;
-// ORDER BY has them dropped in the order of the index, without a hash table.
+// Leaves out the same people as the statement above, and those whose access has expired. A student may have several
+// grants of a lesson. The ORDER BY lets DISTINCT drop them in index order, without a hash table.
 constexpr db::statement count_unlocked_lessons{"access.count_unlocked_lessons", R"(
     with others as materialized (select u.id as user_id from learning.v_enrollments e join accounts.users u using (stepik_user_id)
       where e.course_id = $1 and (e.left_at is not null or e.is_teacher)
@@ -65,6 +65,7 @@ constexpr db::statement select_grants_per_day{"access.select_grants_per_day", R"
     from access.v_grants where course_id = $1 and confirmed_at >= ($2::timestamptz[])[1] and confirmed_at < $3
     group by ordinal)"};
 
+// With $2, only the students who were active in the last seven days.
 constexpr db::statement select_enrolled{"learning.select_enrolled", R"(
     select e.stepik_user_id, null::timestamptz as latest_passed_at, e.date_joined, e.last_viewed, u.id as user_id,
       coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name

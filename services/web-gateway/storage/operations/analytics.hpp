@@ -38,7 +38,7 @@ struct course_stats
     int students = 0; // also buyers and guests who are not enrolled
     int enrolled = 0;
     int active = 0;                    // seen on Stepik within seven days
-    std::vector<lesson_stats> lessons; // in course order, without vanished lessons
+    std::vector<lesson_stats> lessons; // in course order, without removed lessons
 
     int opened() const; // videos, over all lessons
 };
@@ -56,7 +56,7 @@ struct last_passed
     int people = 0;
     // Of these:
     int inactive = 0;        // not seen on Stepik for two weeks
-    int without_account = 0; // here, so nobody can message them
+    int without_account = 0; // have no account here, so they cannot be messaged
     int joined_now = 0;      // enrolled at or after `period_start`
     int joined_before = 0;   // enrolled between `previous_start` and `period_start`
 };

@@ -10,7 +10,9 @@ namespace coursegate::web_gateway {
 
 namespace {
 
-// Other daemons log under a course what does not go with it in a transfer, such as its author's whole shop.
+// $1 is null for staff who see all rows. An author sees their own actions ($2) and the rows of their courses, except
+// what other daemons logged before the course was transferred: that may concern the former author's whole shop. The
+// ranges with ~>=~ and ~<~ are prefix matches that can use an index.
 constexpr db::statement select_audit_rows{"accounts.select_audit_rows", R"(
     select id, at, actor, on_behalf_of, action, target, course_id, before::text as before, after::text as after,
       reason, request_id, case when $1::bigint[] is null or actor = $2 then address end as address,
@@ -31,9 +33,9 @@ constexpr db::statement select_audit_rows{"accounts.select_audit_rows", R"(
     order by id desc limit $10)",
     db::plan_each_call};
 
-constexpr db::statement select_id{"accounts.select_id",
+constexpr db::statement select_target_by_email{"accounts.select_target_by_email",
     "select 'user/' || id as target from accounts.users where lower(email) = lower($1)"
-    " order by created_by is distinct from $2, has_duplicate_email, id limit 1"}; // $2 has made that one
+    " order by created_by is distinct from $2, has_duplicate_email, id limit 1"}; // prefers the account that $2 created
 
 constexpr db::statement select_emails{
     "accounts.select_emails", "select id::text as id, email from accounts.users where id = any ($1::uuid[])"};
@@ -82,7 +84,7 @@ std::vector<audit_row> find_audit_rows(
     set_search_timeout(tx);
     auto target = filter.target;
     if (target && target->find('@') != std::string::npos) {
-        const auto rows = tx.exec(select_id, *target, filter.own);
+        const auto rows = tx.exec(select_target_by_email, *target, filter.own);
         if (!rows.empty())
             target = db::get<std::string>(rows[0], "target");
     }

@@ -14,7 +14,8 @@ BOOST_DEFINE_ENUM_CLASS(backup_kind, backup, proof, archive)
 struct backup_state
 {
     backup_kind kind{};
-    // Of the last success; 1e9: there was none. Of the archive: how long it has been stuck.
+    // The time since the last success, or 1e9 if there was none. For `archive`: how long WAL archiving has been
+    // failing.
     double age_seconds = 0;
     bool has_failed = false;
 };

@@ -10,14 +10,14 @@ BOOST_DESCRIBE_STRUCT(unfinished_import, (), (email, refusal))
 
 namespace {
 
-constexpr db::statement look_up_part{"access.look_up_part", R"(
+constexpr db::statement select_is_at_device_limit{"access.select_is_at_device_limit", R"(
     select exists (select from access.v_exhausted_activations d join catalog.lesson_media m on m.course_id = d.course_id
         join access.v_grants g on (g.user_id, g.course_id, g.lesson_id, g.subscription_code)
           = (d.user_id, m.course_id, m.lesson_id, d.subscription_code)
       where d.user_id = $1 and d.course_id = $2 and m.lesson_id = $3 and m.part = $4
-        and g.state = 'confirmed' and coalesce(d.boom_media = m.boom_media, true)) as lacks)"};
+        and g.state = 'confirmed' and coalesce(d.boom_media = m.boom_media, true)) as is_at_limit)"};
 
-constexpr db::statement select_external{"access.select_external", R"(
+constexpr db::statement select_external_buyers{"access.select_external_buyers", R"(
     select f.external_buyer_id, f.email, f.subscription_code, f.ends_at, f.is_ignored, u.id as user_id,
       concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
       l.lessons, l.is_single,
@@ -41,7 +41,7 @@ constexpr db::statement count_external{"access.count_external", R"(
     from access.v_external_buyers f left join accounts.students_in_scope($2, $3, $4) u on lower(u.email) = lower(f.email)
     where f.course_id = $1)"};
 
-// The requests of one action share their time.
+// All requests of one import have the same requested_at, so rank 1 is the student's latest import.
 constexpr db::statement select_unfinished_imports{"access.select_unfinished_imports", R"(
     select u.email, case when a.state = 'refused' then a.detail end as refusal
     from (select request_id, user_id, rank() over (partition by user_id order by requested_at desc) as place
@@ -57,15 +57,16 @@ constexpr db::statement select_unfinished_imports{"access.select_unfinished_impo
 bool is_at_device_limit(
     db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id, int part)
 {
-    return db::get<bool>(tx.exec(look_up_part, user_id, course_id, lesson_id, part)[0], "lacks");
+    return db::get<bool>(
+        tx.exec(select_is_at_device_limit, user_id, course_id, lesson_id, part)[0], "is_at_limit");
 }
 
 std::vector<external_buyer> external_buyers_of(db::transaction& tx, const student_scope& scope,
     std::int64_t course_id, int skip, int limit, const std::optional<base::uuid>& id)
 {
     std::vector<external_buyer> out;
-    for (const auto& row :
-        tx.exec(select_external, course_id, scope.everybody, scope.courses, scope.creator, skip, limit, id))
+    for (const auto& row : tx.exec(select_external_buyers, course_id, scope.everybody, scope.courses,
+             scope.creator, skip, limit, id))
     {
         auto buyer = db::read<external_buyer>(row);
         buyer.id = db::get<base::uuid>(row, "external_buyer_id");

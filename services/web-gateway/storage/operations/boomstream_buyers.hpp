@@ -14,7 +14,7 @@
 
 namespace coursegate::web_gateway {
 
-// Whether Boomstream lets this student watch that video on no further device.
+// Whether the student has used all the devices that Boomstream allows for this video.
 bool is_at_device_limit(
     db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id, int part);
 

@@ -15,13 +15,13 @@ constexpr db::statement select_school{
 constexpr db::statement select_has_content{"catalog.select_has_content", R"(
     select exists (select from access.v_entitlements where slice = $1)
       or exists (select from access.v_reserved_courses where slice = $1)
-      or exists (select from catalog.v_item_ids where owner = $1) as is_so)",
+      or exists (select from catalog.v_item_ids where owner = $1) as has_content)",
     db::keep_custom_plan};
 
 constexpr db::statement select_may_brand{"catalog.select_may_brand", R"(
     select exists (select from accounts.user_roles where user_id = $1 and role = 'admin')
       or coalesce((select bool_and(exists (select from accounts.user_roles r
-        where r.user_id = $1 and r.role = 'author' and r.course_id = c.course_id)) from catalog.courses c), false) as is_so)"};
+        where r.user_id = $1 and r.role = 'author' and r.course_id = c.course_id)) from catalog.courses c), false) as may_brand)"};
 
 constexpr db::statement select_logo{
     "catalog.select_logo", "select logo from catalog.school where logo_id = $1"};
@@ -54,12 +54,12 @@ school_branding load_branding(db::transaction& tx)
 
 bool may_brand_school(db::transaction& tx, const base::uuid& user_id)
 {
-    return db::get<bool>(tx.exec(select_may_brand, user_id)[0], "is_so");
+    return db::get<bool>(tx.exec(select_may_brand, user_id)[0], "may_brand");
 }
 
 bool module_has_content(db::transaction& tx, const std::string& service)
 {
-    return db::get<bool>(tx.exec(select_has_content, service)[0], "is_so");
+    return db::get<bool>(tx.exec(select_has_content, service)[0], "has_content");
 }
 
 std::optional<std::string> find_school_logo(db::transaction& tx, const base::uuid& logo_id)

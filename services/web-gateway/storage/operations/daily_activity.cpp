@@ -16,6 +16,7 @@ constexpr db::statement count_active{"accounts.count_active", R"(
       (select count(distinct stepik_user_id)::int from accounts.fresh_passes
         where recorded_at >= $2 and course_id = any ($1)) as passed)"};
 
+// Counts distinct people up to 2,000 enrollments. Beyond that it adds up the courses' stored counts, which is cheaper.
 constexpr db::statement select_enrollment_count{"learning.select_enrollment_count", R"(
     select count(*) < 2000 as is_exact, case when count(*) < 2000 then count(distinct stepik_user_id)
       else greatest(count(*), (select sum(students) from learning.v_course_health where course_id = any ($1::bigint[])))
@@ -23,7 +24,7 @@ constexpr db::statement select_enrollment_count{"learning.select_enrollment_coun
     from (select stepik_user_id from accounts.v_counted_enrollments where course_id = any ($1::bigint[]) limit 2000) e)",
     db::keep_plan()};
 
-constexpr db::statement select_days{"accounts.select_days", R"(
+constexpr db::statement select_passes_per_day{"accounts.select_passes_per_day", R"(
     select width_bucket(recorded_at, $2::timestamptz[]) as ordinal, count(*)::int as passes from accounts.fresh_passes
     where recorded_at >= ($2::timestamptz[])[1] and course_id = any ($1::bigint[]) group by ordinal)"};
 
@@ -61,7 +62,7 @@ daily_activity load_daily_activity(
     const auto today = days.at(days.size() - 2);
     auto out = db::read<daily_activity>(tx.exec(count_active, courses, today)[0]);
     out.passes.assign(days.size() - 1, 0);
-    for (const auto& row : tx.exec(select_days, courses, day_starts_param(days))) {
+    for (const auto& row : tx.exec(select_passes_per_day, courses, day_starts_param(days))) {
         const auto ordinal = static_cast<std::size_t>(db::get<int>(row, "ordinal")); // from 1
         if (ordinal >= 1 && ordinal <= out.passes.size())
             out.passes[ordinal - 1] = db::get<int>(row, "passes");

@@ -29,7 +29,7 @@ daily_activity load_daily_activity(
 struct enrollment_count
 {
     std::int64_t people = 0;
-    bool is_exact = true; // a large school adds up its courses, in several of which a person may be
+    bool is_exact = true; // false in a large school, where a person counts once per course
 };
 enrollment_count count_enrolled(db::transaction& tx, const std::vector<std::int64_t>& courses);
 
@@ -39,7 +39,7 @@ struct recent_unlock
     base::uuid user_id{};
     std::string email;
     std::string lesson_title;
-    grant_state state = grant_state::pending; // never revoked; also by the status of the lesson's videos
+    grant_state state = grant_state::pending; // never revoked; a broken video shows as failed or pending
     base::time_point at{};
 };
 

@@ -19,7 +19,7 @@ constexpr db::statement select_handled{"accounts.select_handled", R"(
     where slice = $1 and (handler, message_id) in (select * from unnest($2::text[], $3::text[])))"};
 
 // All grants of the lesson must be confirmed: one lesson may have several.
-constexpr db::statement select_opened{"access.select_opened", R"(
+constexpr db::statement select_unlocked_passes{"access.select_unlocked_passes", R"(
     select m.ordinal from unnest($1::bigint[], $2::bigint[], $3::bigint[]) with ordinality
       m(stepik_user_id, course_id, lesson_id, ordinal) join accounts.users u using (stepik_user_id)
     where (select bool_and(g.state = 'confirmed') from access.v_grants g
@@ -61,7 +61,7 @@ std::set<std::string> find_handled_ids(db::transaction& tx, const std::string& q
     return out;
 }
 
-// A pass should open a video. That may have happened in another way, by the next check of the student's
+// A failed lesson_passed needs no retry if the video is unlocked by now, for example by a later check of the student's
 // lessons.
 void mark_already_unlocked(db::transaction& tx, std::vector<failed_message>& messages)
 {
@@ -77,7 +77,7 @@ void mark_already_unlocked(db::transaction& tx, std::vector<failed_message>& mes
         courses.push_back(*message.course_id);
         lessons.push_back(*message.lesson_id);
     }
-    for (const auto& r : tx.exec(select_opened, people, courses, lessons))
+    for (const auto& r : tx.exec(select_unlocked_passes, people, courses, lessons))
         messages[passes.at(static_cast<std::size_t>(db::get<std::int64_t>(r, "ordinal") - 1))].is_done = true;
 }
 

@@ -8,7 +8,7 @@ BOOST_DESCRIBE_STRUCT(failed_grant, (), (user_id, email, lesson_id, lesson_title
 
 namespace {
 
-constexpr db::statement select_groups{"access.select_groups", R"(
+constexpr db::statement select_failure_groups{"access.select_failure_groups", R"(
     select g.course_id, coalesce(c.title, '') as title, coalesce(g.provider_reason, '') as reason,
       g.next_attempt_at is null as needs_manual_action, count(*)::int as grants, count(distinct g.user_id)::int as people,
       min(g.updated_at) as since, min(g.next_attempt_at) as next_attempt_at
@@ -31,7 +31,7 @@ std::vector<failure_group> failures_by_cause(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses, int skip, int limit)
 {
     std::vector<failure_group> out;
-    for (const auto& row : tx.exec(select_groups, courses, skip, limit)) {
+    for (const auto& row : tx.exec(select_failure_groups, courses, skip, limit)) {
         failure_group group;
         group.cause.course_id = db::get<std::int64_t>(row, "course_id");
         group.cause.reason = db::get<std::string>(row, "reason");

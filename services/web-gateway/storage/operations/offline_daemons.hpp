@@ -11,7 +11,8 @@ namespace coursegate::web_gateway {
 // The enabled daemons without a connection, by name. telegram-bot counts once it has a bot or a mail server.
 std::vector<std::string> list_offline_daemons(db::transaction& tx);
 
-// The daemons, and keep-queues, that have a current heartbeat. One that hangs keeps its connection, but not this.
+// The daemons, and keep-queues, that have a current heartbeat. A process that hangs keeps its connection, but stops its
+// heartbeat.
 std::vector<std::string> list_working_processes(db::transaction& tx);
 
 // Whether a message about a problem would reach an admin or ops, by Telegram or by email.

@@ -5,7 +5,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Somebody who has not accepted a gift is known only by email. $2 is null for staff who see everybody.
+// An author sees only the email, not the name, of somebody who has not accepted their gift. $2 is null for staff who
+// see everybody.
 constexpr db::statement select_students{"accounts.select_students", R"(
     select coalesce(u.email, '') as email, accounts.visible_name(u.id, $2::bigint[], '') as name
     from unnest($1::uuid[]) with ordinality as f (user_id, ordinal) left join accounts.users u on u.id = f.user_id

@@ -29,7 +29,7 @@ constexpr db::statement delete_course_closure{"accounts.delete_course_closure", 
     delete from accounts.course_closures where user_id = $1 and course_id = $2)"};
 
 // An entitlement's source is the ID of its order, and so is the end of the order's path.
-constexpr db::statement select_blocked_orders{"accounts.select_blocked_orders", R"(
+constexpr db::statement select_paid_orders_of_student{"accounts.select_paid_orders_of_student", R"(
     select distinct e.source from access.v_entitlements e
     join accounts.v_contact_activity a on a.slice = e.slice and substring(a.path from '[^/]*$') = e.source
     where e.user_id = $1 and e.course_id = $2 and (e.until is null or e.until > now()) and a.user_id = $1 and a.paid > 0
@@ -115,7 +115,7 @@ std::vector<std::int64_t> list_courses_sharing_videos(
 std::vector<std::string> list_paid_orders(
     db::transaction& tx, const base::uuid& user_id, std::int64_t course_id)
 {
-    return db::column<std::string>(tx.exec(select_blocked_orders, user_id, course_id), "source");
+    return db::column<std::string>(tx.exec(select_paid_orders_of_student, user_id, course_id), "source");
 }
 
 } // namespace coursegate::web_gateway

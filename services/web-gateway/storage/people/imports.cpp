@@ -63,15 +63,15 @@ constexpr db::statement update_legacy_rows{"accounts.update_legacy_rows", R"(
 constexpr db::statement select_stepik_owners{"accounts.select_stepik_owners",
     "select stepik_user_id, email from accounts.users where stepik_user_id = any ($1::bigint[]) and stepik_verified_at is not null"};
 
-// A person who corrects a table uploads it several times, so the older previews are deleted.
-// Started imports stay for a day. The others are bounded by delete_left.
+// Per user. Started imports stay for a day, so this is a daily limit. delete_older_previews bounds the others.
 constexpr std::int64_t max_started_rows = 100'000;
 
 constexpr db::statement count_started_rows{"accounts.count_started_rows", R"(
     select count(*) as started from accounts.imports i join accounts.import_rows using (import_id)
     where i.user_id = $1 and i.state <> 'previewed')"};
 
-constexpr db::statement delete_left{"accounts.delete_left", R"(
+// A person who corrects a table uploads it several times, so only the newest $2 previews are kept.
+constexpr db::statement delete_older_previews{"accounts.delete_older_previews", R"(
     delete from accounts.imports where import_id in (select import_id from accounts.imports
       where user_id = $1 and state = 'previewed' order by import_id desc offset $2))"};
 
@@ -82,8 +82,9 @@ constexpr db::statement select_own_imports{"accounts.select_own_imports", R"(
     select * from accounts.import_summaries where user_id = $1 and ($2::uuid is null or import_id < $2)
     order by import_id desc limit $3)"};
 
-// u: the account that the importer has made for the row. link_status: the status of the Stepik link; what was found out
-// before the account changed last says nothing about it.
+// u: the account that the importer has made for the row. link_status: the status of the Stepik link; lookups older than
+// the account's last change are ignored. The CASE around creator_has_access() only keeps the planner from calling it
+// for all accounts. $5: only unlinked rows. $6: rows with a warning first.
 constexpr db::statement select_import_rows{"accounts.select_import_rows", R"(
     select r.*, u.id as user_id, s.link_status, array_remove(array[case when r.telegram_id is not null then 'telegram' end,
       case when r.google_sub is not null then 'google' end], null) as identities
@@ -267,7 +268,7 @@ std::vector<student_row> match_stepik_owners(
         values.email = db::get<std::string>(owner, "email");
         if (seen_emails.contains(base::to_lower(values.email)))
             continue;
-        const auto seen = find_accounts_by_emails(tx, by, {values.email}, true);
+        const auto seen = find_accounts_by_emails(tx, by, {values.email}, /*with_all_created=*/true);
         if (!seen.empty() && seen.begin()->second.user.stepik_user_id == id)
             by_id.at(id)->values = std::move(values);
     }
@@ -315,7 +316,7 @@ new_user new_user_from_row(const base::keyring& keys, const base::uuid& import_i
 import_outcome fill_missing_fields(
     db::transaction& tx, const actor& by, const staff_member& importer, const new_user& params)
 {
-    const auto found = find_accounts_by_emails(tx, importer, {params.email}, false);
+    const auto found = find_accounts_by_emails(tx, importer, {params.email}, /*with_all_created=*/false);
     if (found.empty())
         return import_outcome::known;
     const auto changes = missing_field_updates(found.begin()->second, params);
@@ -375,7 +376,8 @@ void apply_import_row(db::transaction& tx, const base::keyring& keys, const acto
         course_id && plan.outcome != import_outcome::refused)
     {
         const auto until = db::get_optional<base::time_point>(row, "access_until");
-        for (const auto& [email, account] : find_accounts_by_emails(tx, importer, {params.email}, true))
+        for (const auto& [email, account] :
+            find_accounts_by_emails(tx, importer, {params.email}, /*with_all_created=*/true))
             if (import_student_expiry(tx, by, account.user.id, *course_id, until) &&
                 plan.outcome == import_outcome::known)
                 plan.outcome = import_outcome::filled;
@@ -405,8 +407,8 @@ void save_import_preview(
     const auto existing = load_existing_accounts(tx, importer, upload, rows);
     std::vector<std::int64_t> lines;
     std::vector<std::int64_t> stepik_ids;
-    std::vector<std::string> emails, first_names, last_names, boxes, locales, outcomes, columns, reasons,
-        phones, text, fills;
+    std::vector<std::string> emails, first_names, last_names, code_ciphertexts, locales, outcomes, columns,
+        reasons, phones, error_messages, fills;
     for (auto& student : rows) {
         drop_taken_stepik_id(existing, upload, student);
         auto plan = plan_import_row(existing, student);
@@ -421,15 +423,16 @@ void save_import_preview(
         last_names.push_back(student.values.last_name);
         stepik_ids.push_back(student.values.stepik_user_id.value_or(0));
         // A code that will not be used is not kept.
-        boxes.push_back(is_new && student.values.first_code ? encrypt_access_code(keys, upload.import_id,
-                                                                  student.line, *student.values.first_code)
-                                                            : std::string());
+        code_ciphertexts.push_back(
+            is_new && student.values.first_code
+                ? encrypt_access_code(keys, upload.import_id, student.line, *student.values.first_code)
+                : std::string());
         locales.push_back(student.values.locale);
         outcomes.emplace_back(base::name_of(plan.outcome));
         columns.push_back(plan.error.column);
         reasons.push_back(plan.error.reason);
         phones.push_back(student.values.phone.value_or(""));
-        text.push_back(serialize_row_error(plan.error.detail));
+        error_messages.push_back(serialize_row_error(plan.error.detail));
         fills.push_back(plan.fills);
     }
     const auto separator =
@@ -438,10 +441,11 @@ void save_import_preview(
         upload.table.encoding, separator, upload.course_id, upload.table.used_headings,
         upload.table.used_fields);
     tx.exec(insert_rows, upload.import_id, lines, emails, first_names, last_names, stepik_ids,
-        db::bytea_array_param(boxes), locales, outcomes, columns, reasons, phones, text, fills);
+        db::bytea_array_param(code_ciphertexts), locales, outcomes, columns, reasons, phones, error_messages,
+        fills);
     if (!upload.legacy_rows.empty())
         save_legacy_rows(tx, existing, upload, rows);
-    tx.exec(delete_left, upload.user_id, max_import_previews);
+    tx.exec(delete_older_previews, upload.user_id, max_import_previews);
     write_audit(tx, by, "import.upload",
         audit_user_name(upload.user_id) + "/import/" + base::to_string(upload.import_id), nullptr,
         {{"file", upload.file_name}, {"rows", lines.size()}});

@@ -1,9 +1,9 @@
 // accounts.imports: a table of students, from its upload until its last account is created.
 //
-// An import is first previewed (a preview: each row has its expected outcome), then running, then done. A running
-// import is processed in batches. Each batch is one transaction that locks the import's row and commits accounts,
-// their audit rows and events, and the rows' outcomes together. A crash between two batches loses nothing, and a crash
-// within a batch repeats that batch. Only one gateway works on an import at a time.
+// An import is first previewed (each row has its expected outcome), then running, then done. A running import is
+// processed in batches. Each batch is one transaction that locks the import's row and commits accounts, their audit
+// rows and events, and the rows' outcomes together. A crash between two batches loses nothing, and a crash within a
+// batch repeats that batch. Only one gateway works on an import at a time.
 #pragma once
 
 #include "domain/people/import_table.hpp"
@@ -38,7 +38,7 @@ struct new_import
     base::uuid user_id{};
     std::string file_name;
     student_table table;
-    // In which the rows get their access expiry, or lose an imported one.
+    // The course in which the import sets or removes each student's access expiry.
     std::optional<std::int64_t> course_id{};
     std::map<int, legacy_row> legacy_rows; // for each line of the table; empty for an author's import
 };

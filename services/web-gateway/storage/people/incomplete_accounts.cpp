@@ -88,7 +88,7 @@ staff_member load_importer(db::transaction& tx, const base::uuid& user_id)
         if (assignment.course_id)
             courses.insert(*assignment.course_id);
     }
-    return {rights_of(roles, courses), audit_user_name(user_id), user_id, true};
+    return {rights_of(roles, courses), audit_user_name(user_id), user_id, /*is_key=*/true};
 }
 
 } // namespace coursegate::web_gateway

@@ -38,7 +38,8 @@ constexpr db::statement lock_invitation_emails{"accounts.lock_invitation_emails"
     select from (select from accounts.invitation_emails where sent_at is null limit 1) waiting
     where pg_try_advisory_xact_lock(hashtextextended('accounts.invitation_emails', 0)))"};
 
-// A guest goes before the rest of an import.
+// Claims the next email, skipping those of senders who have reached the daily limit $1. Guests go before imported
+// students. `email` is empty if the email must no longer be sent.
 constexpr db::statement take_invitation_email{"accounts.take_invitation_email", R"(
     with taken as (
       update accounts.invitation_emails set sent_at = now() where invitee_id = (
@@ -55,6 +56,7 @@ constexpr db::statement take_invitation_email{"accounts.take_invitation_email", 
     left join accounts.v_pending_invitations g on g.invitation_id = l.invitee_id
     left join accounts.users u on u.id = l.invitee_id and u.deleted_at is null and not accounts.has_signed_in(u.id))"};
 
+// Updates no row if the mailbox has blocked one of the senders, or has had an invitation to this course already.
 constexpr db::statement admit_invitation_email{"accounts.admit_invitation_email", R"(
     update accounts.invitation_emails l set mailbox_id = m.id from (select md5(accounts.normalize_mailbox($2))::uuid as id) m
     where token = $1 and $2::text not like '%.invalid'

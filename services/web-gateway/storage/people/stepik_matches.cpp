@@ -16,7 +16,7 @@ constexpr db::statement select_found{"accounts.select_found", R"(
         and position(lower(u.email) in lower(o.email)) > 0
         and (o.created_by = u.created_by or not accounts.is_only_author(u.created_by))) as is_part_of_another,
       exists (select 1 from learning.v_email_lookups l
-        where l.user_id = u.id and l.course_id = $4 and l.stepik_user_id = $2) as is_written_down
+        where l.user_id = u.id and l.course_id = $4 and l.stepik_user_id = $2) as is_lookup_recorded
     from accounts.users u
     where u.id = $1 and u.stepik_user_id is null and u.deleted_at is null and u.updated_at <= $3
       and not exists (select 1 from accounts.user_roles r where r.user_id = u.id)
@@ -50,7 +50,7 @@ stepik_match_outcome apply_stepik_match(db::transaction& tx, const events::stepi
         tx.exec(select_found, found.user_id, found.stepik_user_id, found.account_updated_at, found.course_id);
     if (accounts.empty())
         return stepik_match_outcome::obsolete;
-    if (!db::get<bool>(accounts[0], "is_written_down"))
+    if (!db::get<bool>(accounts[0], "is_lookup_recorded"))
         return stepik_match_outcome::unwritten;
     const auto outcome = match_outcome(accounts[0]);
     if (outcome == stepik_match_outcome::linked) {

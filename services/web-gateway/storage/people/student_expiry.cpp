@@ -68,7 +68,7 @@ courses::student_course require_student_course(
 {
     site::require_can_view(staff.rights, course_id, "course_id");
     require_student(tx, scope_of(staff), user_id);
-    auto facts = courses::load_student_facts(tx, user_id, false);
+    auto facts = courses::load_student_facts(tx, user_id, /*without_snapshot=*/false);
     for (auto& c : facts->courses)
         if (c.course.id == course_id)
             return std::move(c);

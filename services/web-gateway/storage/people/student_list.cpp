@@ -85,7 +85,7 @@ constexpr db::statement select_stuck{"accounts.select_stuck", R"(
     order by s.last_viewed desc, u.id)"};
 
 constexpr db::statement lock_segments{"accounts.lock_segments",
-    "select pg_try_advisory_xact_lock(hashtextextended('at_risk_students', $1::bigint)) as is_mine"};
+    "select pg_try_advisory_xact_lock(hashtextextended('at_risk_students', $1::bigint)) as is_acquired"};
 
 // Records the waits of the next $3 students after the ID $2, and classifies them. Returns the last ID, or null at the end
 // of the course. Reads only as much of each student's progress as decides the case; OFFSET keeps these lookups by student.
@@ -256,7 +256,7 @@ void update_student_segments(db::transaction& tx, std::int64_t course_id)
     constexpr int students_per_batch = 5'000;
     // The decisions that make one student wait, whatever the student solves.
     const std::vector<std::string> waiting_reasons{"too_early", "locked_manually"};
-    if (!db::get<bool>(tx.exec(lock_segments, course_id)[0], "is_mine"))
+    if (!db::get<bool>(tx.exec(lock_segments, course_id)[0], "is_acquired"))
         return;
     for (std::optional<std::int64_t> after = 0; after;)
         after = db::get_optional<std::int64_t>(

@@ -48,8 +48,8 @@ struct student_list_filter
     int limit = 50;
 };
 
-// `courses`: those whose progress the reader sees; needed even if `scope` is everybody. Without a search,
-// `among` is one page, and those of it who are no contacts are listed by their email.
+// `courses`: those whose progress the reader sees; needed even if `scope` is everybody. Without a search, `among` is
+// one page, and people in it who are not the reader's contacts are listed by their email only.
 std::vector<student_list_item> list_students(db::transaction& tx, const student_scope& scope,
     const std::vector<std::int64_t>& courses, const student_list_filter& filter);
 std::vector<base::uuid> without_test_accounts(db::transaction& tx, std::vector<base::uuid> people);
@@ -60,11 +60,11 @@ std::vector<student_list_item> list_students_without_account(db::transaction& tx
 int count_stopped_without_account(
     db::transaction& tx, const std::vector<std::int64_t>& courses, std::int64_t lesson_id);
 
-// A student is stuck who came to Stepik within two weeks and has handed in no lesson for a week, and away who did not
-// come. Both periods count from when the student had a lesson to solve, which accounts.student_waits records.
-// Scans all students of a course and stores who is stuck, is away or has no account. Lists, counts and the
-// first page read that result, so no page has to scan everybody. An advisory lock lets one instance do it;
-// the others skip it.
+// A student is "stuck" if they visited Stepik within two weeks but have submitted no lesson for a week, and "away" if
+// they have not visited for two weeks. Both periods count from when the student had a lesson to solve, which
+// accounts.student_waits records. Scans all students of a course and stores who is stuck, is away or has no account.
+// Lists, counts and the first page read that result, so no page has to scan everybody. An advisory lock lets one
+// instance do it; the others skip it.
 void update_student_segments(db::transaction& tx, std::int64_t course_id);
 std::vector<std::int64_t> list_course_ids(db::transaction& tx);
 

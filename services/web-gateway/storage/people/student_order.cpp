@@ -27,16 +27,16 @@ constexpr db::statement select_sorted_contacts{"accounts.select_sorted_contacts"
       order by e.user_id, n.course_id is null, e.last_viewed desc nulls last, e.is_enrolled desc, e.course_id)
     select id from (select l.id,
         case $7::text when 'name' then coalesce(l.name, l.email)
-          when 'email' then case when l.email not like '%.invalid' then l.email end end collate "und-x-icu" as words,
+          when 'email' then case when l.email not like '%.invalid' then l.email end end collate "und-x-icu" as text_key,
         case $7 when 'seen' then date_part('epoch', s.last_viewed)
           when 'progress' then case when s.stepik_user_id is not null then (select count(*) from learning.v_lesson_state p
               where (p.course_id, p.stepik_user_id) = (s.course_id, s.stepik_user_id) and p.passed
                 and p.lesson_id <> all (array(select lesson_id from learning.v_structure where course_id = any ($11)
                   group by lesson_id having bool_and(is_removed or gradable_steps = 0))))
             when s.user_id is not null then (select count(*) from accounts.v_watched_lessons w
-              where (w.course_id, w.user_id) = (s.course_id, s.user_id)) end end as figure
+              where (w.course_id, w.user_id) = (s.course_id, s.user_id)) end end as number_key
       from listed l left join shown s on s.user_id = l.contact_id) keyed
-    order by case when $8 then words end desc nulls last, words, case when $8 then -figure else figure end, id desc
+    order by case when $8 then text_key end desc nulls last, text_key, case when $8 then -number_key else number_key end, id desc
     limit $9 offset $10)",
     db::plan_each_call};
 

@@ -16,13 +16,13 @@ BOOST_DESCRIBE_STRUCT(timeline_item, (),
 
 namespace {
 
-// maker: created_by, unless it names the asking author and gives no permissions any more.
+// visible_creator: created_by, unless it names the asking author and gives no permissions any more.
 constexpr db::statement select_matching{"accounts.select_matching", R"(
     select u.*, u.deleted_at is null as has_code, u.telegram_verified_at is not null as has_linked_telegram,
       exists (select from accounts.user_roles r where r.user_id = u.id) as is_staff,
       accounts.has_signed_in(u.id) as has_signed_in, e.courses
-    from (select *, case when u.created_by <> $3 or accounts.creator_has_access(u) then u.created_by end as maker,
-        not $1 and accounts.is_unconfirmed_match(u) as is_only_noted, $1 or accounts.is_own_student(u, $2, $3) as is_own
+    from (select *, case when u.created_by <> $3 or accounts.creator_has_access(u) then u.created_by end as visible_creator,
+        not $1 and accounts.is_unconfirmed_match(u) as is_unconfirmed_match, $1 or accounts.is_own_student(u, $2, $3) as is_own
       from accounts.students_in_scope($1, $2, $3) u
       where ($4::text = '' or accounts.search_matches(u.search_key, $4) and ($1 or u.key_without_username is null
             or accounts.search_matches(u.key_without_username, $4) or accounts.sees_contact_details(u, $2, $3))
@@ -46,8 +46,9 @@ constexpr db::statement select_shared{"accounts.select_shared", R"(
       else exists (select from theirs where course_id <> all ($3::bigint[])) end as is_shared)",
     db::keep_plan({2})};
 
-// '0' is the character after '/'. The audit rows of sessions count as the person's own. For many lessons that were
-// unlocked or locked in one action the audit log has one row, and the events of the single lessons are left out.
+// The range from "user/<id>/" to "user/<id>0" is a prefix search that can use the index: '0' is the character after
+// '/'. The audit rows of sessions count as the person's own. For many lessons that were unlocked or locked in one
+// action the audit log has one row, and the events of the single lessons are left out.
 constexpr db::statement select_timeline{"accounts.select_timeline", R"(
     (select recorded_at as at, false as is_audit_row, f.seq as id, type as action, '' as actor,
         coalesce(event->'data'->>'reason', '') as reason, f.course_id, f.lesson_id,
@@ -100,7 +101,7 @@ student_record read_student(const pqxx::row& row)
         out.user.stepik_user_id = db::get_optional<std::int64_t>(row, "stepik_user_id");
         out.user.pending_stepik_user_id = db::get_optional<std::int64_t>(row, "pending_stepik_user_id");
     }
-    out.is_unconfirmed_match = db::get<bool>(row, "is_only_noted");
+    out.is_unconfirmed_match = db::get<bool>(row, "is_unconfirmed_match");
     if (out.is_own && !out.is_unconfirmed_match) {
         out.user.telegram_id = db::get_optional<std::int64_t>(row, "telegram_id");
         out.user.phone = db::get_optional<std::string>(row, "phone");
@@ -113,7 +114,7 @@ student_record read_student(const pqxx::row& row)
     out.user.created_at = db::get<base::time_point>(row, "created_at");
     out.has_linked_telegram = db::get<bool>(row, "has_linked_telegram");
     if (!out.is_unconfirmed_match)
-        out.created_by = db::get_optional<std::string>(row, "maker").value_or("");
+        out.created_by = db::get_optional<std::string>(row, "visible_creator").value_or("");
     out.is_staff = db::get<bool>(row, "is_staff");
     out.has_signed_in = db::get<bool>(row, "has_signed_in");
     out.courses = db::get<std::vector<std::int64_t>>(row, "courses");
@@ -137,7 +138,8 @@ std::vector<student_record> search_students(
     if (!filter.search.empty())
         set_search_timeout(tx);
     std::vector<student_record> out;
-    // Programs act on the first account that an email finds, so it must never be an invitation beside its owner.
+    // Programs act on the first account that an email finds, so return only the address's holder, never an unclaimed
+    // duplicate.
     const auto named = filter.email ? find_user_by_email(tx, *filter.email, scope) : std::nullopt;
     if (filter.email && !named)
         return out;

@@ -20,6 +20,7 @@ constexpr db::statement insert_team_invitation{"accounts.insert_team_invitation"
     insert into accounts.team_invitations (invitation_id, course_id, token_hash, permissions, invited_by, expires_at)
     values ($1, $2, $3, $4, $5, now() + interval '2 days'))"};
 
+// Finds one invitation by its token $1, or the pending ones of the course $2. The unused parameter is empty or 0.
 constexpr db::statement select_team_invitations{"accounts.select_team_invitations", R"(
     select i.*, btrim(u.first_name || ' ' || u.last_name) as name, u.email,
       case when u.email_verified_at is not null then u.email else u.google_email end as verified_email,
@@ -29,13 +30,13 @@ constexpr db::statement select_team_invitations{"accounts.select_team_invitation
     where (i.token_hash = $1 or (i.course_id = $2 and not i.is_approved_by_owner)) and i.expires_at > now()
     order by i.invitation_id)"};
 
-// `reader`: the inviter, or the course's first author if the inviter may confirm no more.
+// `recipient_id` is who gets notified: the inviter, or the course's first author if the inviter may no longer confirm.
 constexpr db::statement update_team_accepted{"accounts.update_team_accepted", R"(
     update accounts.team_invitations i set accepted_by = $2, expires_at = now() + interval '7 days'
     where token_hash = $1 and accepted_by is null and expires_at > now()
     returning (select r.user_id from accounts.user_roles r
       where r.course_id = i.course_id or (r.role = 'admin' and r.user_id = i.invited_by)
-      order by r.user_id is distinct from i.invited_by, r.given_at limit 1) as reader)"};
+      order by r.user_id is distinct from i.invited_by, r.given_at limit 1) as recipient_id)"};
 
 constexpr db::statement update_team_confirmed{"accounts.update_team_confirmed", R"(
     update accounts.team_invitations set is_approved_by_owner = true
@@ -96,7 +97,7 @@ team_invitation invite_to_team(db::transaction& tx, const actor& by, const std::
 
 std::optional<team_invitation> find_team_invitation(db::transaction& tx, const std::string& token_hash)
 {
-    const auto found = read_team_invitations(tx, token_hash, 0);
+    const auto found = read_team_invitations(tx, token_hash, /*course_id=*/0);
     return found.empty() ? std::nullopt : std::optional(found.front());
 }
 
@@ -114,7 +115,7 @@ void accept_team_invitation(
         return;
     const auto invitation = find_team_invitation(tx, token_hash).value();
     audit_team_invitation(tx, by, "team.accept", invitation.course_id, invitation.id);
-    const auto recipient_id = db::get_optional<base::uuid>(taken[0], "reader");
+    const auto recipient_id = db::get_optional<base::uuid>(taken[0], "recipient_id");
     if (!recipient_id)
         return;
     events::notification_requested notification(events::sender::school(), *recipient_id,

@@ -42,8 +42,8 @@ std::vector<team_invitation> list_pending_team_invitations(db::transaction& tx, 
 void accept_team_invitation(
     db::transaction& tx, const actor& by, const std::string& token_hash, const base::uuid& user_id);
 
-// The person who has accepted joins, and gets a notification. False: nobody waits behind this invitation. Throws as
-// set_member_permissions().
+// The person who has accepted joins, and gets a notification. False: nobody has accepted this invitation, or it is no
+// longer open. Throws as set_member_permissions().
 bool confirm_team_invitation(db::transaction& tx, const actor& by, const base::uuid& manager,
     std::int64_t course_id, const base::uuid& id);
 

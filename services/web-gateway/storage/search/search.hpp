@@ -17,7 +17,7 @@
 
 namespace coursegate::web_gateway {
 
-// Of one kind. A search reads one more, to learn that it has left some out.
+// The limit for each kind of result. A search reads one more row, to learn whether the list is cut off.
 inline constexpr int max_search_results = 200;
 
 // Values of the SQL type accounts.search_terms, as text: what must match, and what earns each of the better ranks.

@@ -27,7 +27,7 @@ constexpr db::statement select_next_of_link{
 
 // The row locks make concurrent guesses count one after the other.
 constexpr db::statement select_open_codes{"accounts.select_open_codes", R"(
-    select sign_in_id, email, next, code_hmac = $3 as fits, failed_attempts from accounts.email_sign_ins
+    select sign_in_id, email, next, code_hmac = $3 as is_correct, failed_attempts from accounts.email_sign_ins
     where lower(email) = lower($1) and browser_hash = $2 and used_at is null and code_expires_at > now() and failed_attempts < $4
     order by sign_in_id for update)"};
 
@@ -76,7 +76,7 @@ email_code_result verify_email_code(
     const auto open = tx.exec(select_open_codes, email, db::bytea_param(entered.browser_hash),
         db::bytea_param(entered.code_hmac), max_email_code_attempts);
     for (const auto& r : open)
-        if (db::get<bool>(r, "fits")) {
+        if (db::get<bool>(r, "is_correct")) {
             out.matching = db::read<email_sign_in>(r);
             return out;
         }

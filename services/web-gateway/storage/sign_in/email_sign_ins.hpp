@@ -47,8 +47,8 @@ struct email_code_result
     std::optional<email_sign_in> matching{}; // locked until the transaction ends
     bool may_try_again = false;
 };
-// Compares the code with every email that this browser has asked for to this address, because emails overtake each
-// other. Wrong digits count against each of these emails.
+// Compares the code with every email that this browser has asked for to this address, because emails may arrive out of
+// order. Wrong digits count against each of these emails.
 email_code_result verify_email_code(
     db::transaction& tx, const std::string& email, const email_secrets& entered);
 

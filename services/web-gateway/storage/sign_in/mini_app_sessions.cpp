@@ -23,7 +23,7 @@ constexpr db::statement select_device{"accounts.select_device", R"(
     select s.user_agent, s.address, u.locale from accounts.sessions s join accounts.users u on u.id = s.user_id
     where s.token_hash = $1 and s.signed_in_by = 'mini_app' and s.expires_at > now())"};
 
-constexpr db::statement purge_old{"accounts.purge_old",
+constexpr db::statement purge_old_launches{"accounts.purge_old_launches",
     "delete from accounts.mini_app_sign_ins where proof_hash in"
     " (select proof_hash from accounts.mini_app_sign_ins where purge_at < now() limit $1)"};
 
@@ -61,7 +61,7 @@ std::optional<app_device> find_session_device(db::transaction& tx, const std::st
 
 int purge_app_sign_ins(db::transaction& tx, int limit)
 {
-    return static_cast<int>(tx.exec(purge_old, limit).affected_rows());
+    return static_cast<int>(tx.exec(purge_old_launches, limit).affected_rows());
 }
 
 } // namespace coursegate::web_gateway

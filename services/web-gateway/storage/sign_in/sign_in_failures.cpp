@@ -13,8 +13,8 @@ constexpr db::statement lock_account{
     "accounts.lock_account", "select pg_advisory_xact_lock($1::int, $2::int)"};
 
 // Reads only the newest failures, up to the highest limit. The next attempt is allowed when the oldest of the newest $4
-// expires.
-constexpr db::statement select_state{"accounts.select_state", R"(
+// expires. The outer join returns one row even for an unknown email.
+constexpr db::statement select_sign_in_state{"accounts.select_sign_in_state", R"(
     with of_account as (select at, address_hmac from accounts.sign_in_failures where account_hmac = $1
         and at > statement_timestamp() - make_interval(hours => $3) order by at desc limit $6)
     select statement_timestamp() as now,
@@ -49,8 +49,9 @@ sign_in_state load_sign_in_state(db::transaction& tx, const attempt_keys& keys, 
 {
     // Take the lock in its own statement, so that the read below sees what earlier lock holders committed.
     tx.exec(lock_account, account_locks, advisory_lock_key(keys.account));
-    const auto row = tx.exec(select_state, db::bytea_param(keys.account), email, failure_window.count(),
-        max_failures_per_account, user_id, max_emails_per_account, db::bytea_param(keys.source))[0];
+    const auto row =
+        tx.exec(select_sign_in_state, db::bytea_param(keys.account), email, failure_window.count(),
+            max_failures_per_account, user_id, max_emails_per_account, db::bytea_param(keys.source))[0];
     sign_in_state out;
     out.now = db::get<base::time_point>(row, "now");
     out.failures.of_account = db::get<int>(row, "of_account");
@@ -60,13 +61,13 @@ sign_in_state load_sign_in_state(db::transaction& tx, const attempt_keys& keys, 
     out.user_id = db::get_optional<base::uuid>(row, "id");
     if (!row["first_code"].is_null())
         out.access_code = db::get_bytes(row, "first_code");
-    const auto note = [&](identity_provider provider, const char* column) {
+    const auto add_if_linked = [&](identity_provider provider, const char* column) {
         if (db::get_optional<bool>(row, column).value_or(false))
             out.linked.insert(provider);
     };
-    note(identity_provider::google, "by_google");
-    note(identity_provider::stepik, "by_stepik");
-    note(identity_provider::telegram, "by_telegram");
+    add_if_linked(identity_provider::google, "by_google");
+    add_if_linked(identity_provider::stepik, "by_stepik");
+    add_if_linked(identity_provider::telegram, "by_telegram");
     return out;
 }
 

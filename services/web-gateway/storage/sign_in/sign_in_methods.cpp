@@ -13,7 +13,7 @@ namespace {
 constexpr auto new_method_window = std::chrono::hours(24);
 
 // For passwords and external accounts, the times come from the audit log.
-constexpr db::statement select_times{"accounts.select_times", R"(
+constexpr db::statement select_sign_in_method_times{"accounts.select_sign_in_method_times", R"(
     select w.method, statement_timestamp() as now,
       (select max(at) from accounts.audit_log a where a.target = $1 and (a.after->>'method' = w.method
           and a.action in ('identity.link', 'identity.claim')
@@ -43,7 +43,7 @@ std::vector<sign_in_method> list_sign_in_methods(db::transaction& tx, const base
     const bool has_password = password_hash_of(tx, user_id).has_value();
     const auto linked = list_verified_identities(tx, user_id);
     base::time_point now;
-    for (const auto& row : tx.exec(select_times, audit_user_name(user_id))) {
+    for (const auto& row : tx.exec(select_sign_in_method_times, audit_user_name(user_id))) {
         sign_in_method method;
         method.name = db::get<std::string>(row, "method");
         now = db::get<base::time_point>(row, "now");

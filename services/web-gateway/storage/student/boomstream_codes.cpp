@@ -8,8 +8,9 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// A video's own buyer goes before that of its group. $4 is empty if the grant plays through the group alone: the
-// video's own buyer then belongs to another course, whose access may have ended.
+// A buyer for the single video takes precedence over the group's buyer, whose boom_media is null. An element of $4 is
+// empty if the grant plays only through the group. That excludes the single video's buyer, which then belongs to
+// another course whose access may have ended.
 constexpr db::statement select_boomstream_codes{"access.select_boomstream_codes", R"(
     select distinct on (p.part) p.part, h.buyer_id, h.hash_ciphertext
     from unnest($2::bigint[], $3::text[], $4::text[]) as p(part, subscription_code, boom_media)

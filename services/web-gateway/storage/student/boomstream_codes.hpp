@@ -1,6 +1,6 @@
 // The codes by which a student watches at Boomstream, made by boomstream-grant: one for each video in a subscription
-// of type single, and one for all videos in a group. They unlocked videos and give no access here. They appear in the
-// player's URL and, for typing manually, on the student's own lesson page.
+// of type single, and one for all videos in a group. They unlock videos at Boomstream, and cannot be used to sign in
+// here. They appear in the player's URL and, for typing manually, on the student's own lesson page.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"

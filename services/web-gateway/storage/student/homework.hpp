@@ -24,8 +24,8 @@ struct lesson_homework
     struct package
     {
         std::string title;
-        std::string path;           // of its form; has a query already
-        bool is_used_today = false; // no unit is left before the day ends
+        std::string path;           // of the submission form; it already has a query string
+        bool is_used_today = false; // the daily limit of submissions is reached
     };
     struct task
     {
@@ -37,7 +37,7 @@ struct lesson_homework
         std::string path;       // of the task's own page
         std::string reply_path; // of the form for a reply to the answer
     };
-    std::vector<package> packages; // of this course, whose purchase runs now
+    std::vector<package> packages; // the student's active homework packages in this course
     std::vector<task> tasks;       // the last ten for this lesson, the oldest first
 };
 

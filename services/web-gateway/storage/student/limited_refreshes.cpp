@@ -14,15 +14,17 @@ constexpr int max_refreshes_per_hour = 60;
 
 } // namespace
 
-// Nothing tells us of an enrollment in a course without a gradebook. A student without any course waits for no sweep either.
+// Checks the courses without a gradebook, whose enrollments no sweep can see. For a student who has no course yet, it
+// checks all courses, so that they need not wait for a sweep.
 std::map<std::int64_t, base::uuid> look_for_new_courses(
     db::transaction& tx, const actor& by, const courses::student_snapshot& view)
 {
     const auto without_gradebook = courses_using_student_tokens(tx);
     std::map<std::int64_t, base::uuid> out;
-    // Half of the limit stays for the links of lessons.
-    const int allowed = max_refreshes_per_hour / 2 -
-                        load_recent_refreshes(tx, view.student.stepik_user_id.value_or(0), 0).in_last_hour;
+    // Half of the hourly limit is reserved for clicks on lesson links.
+    const int allowed =
+        max_refreshes_per_hour / 2 -
+        load_recent_refreshes(tx, view.student.stepik_user_id.value_or(0), /*course_id=*/0).in_last_hour;
     for (const auto& course : list_courses(tx)) {
         const bool is_known =
             std::ranges::any_of(view.courses, [&](const auto& own) { return own.course.id == course.id; });

@@ -7,7 +7,8 @@
 
 namespace coursegate::web_gateway {
 
-// For any course, and within a limit for each student. Returns the request, if it was made.
+// Requests a sync of the student in this course, whether or not they are known to be enrolled. Nullopt if the limit is
+// reached, the course is paused, or the student has no Stepik account.
 std::optional<base::uuid> request_limited_refresh(
     db::transaction& tx, const actor& by, const courses::trail_student& student, std::int64_t course_id);
 

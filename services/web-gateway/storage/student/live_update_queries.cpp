@@ -15,7 +15,7 @@ const std::vector<std::string> ignored_event_types{
 
 // A page's age was measured before its request, so a few extra seconds cover the time in transit. A page
 // older than ten minutes counts as out of date without a check.
-constexpr db::statement select_facts{"accounts.select_facts", R"(
+constexpr db::statement select_page_subscriber{"accounts.select_page_subscriber", R"(
     select u.stepik_user_id, its.courses,
       r.age > 600 or r.age > 0 and exists (select from accounts.event_log f
         where (f.user_id = r.user_id or f.stepik_user_id = u.stepik_user_id
@@ -29,7 +29,7 @@ constexpr db::statement select_facts{"accounts.select_facts", R"(
         or exists (select from access.v_grants g where g.course_id = c.course_id and g.user_id = r.user_id)
     ) as courses) its)"};
 
-constexpr db::statement select_ended{"accounts.select_ended", R"(
+constexpr db::statement select_ended_sessions{"accounts.select_ended_sessions", R"(
     select asked.session_id from unnest($1::uuid[]) as asked (session_id)
     where not exists (select from accounts.sessions s
       where s.session_id = asked.session_id and s.expires_at > now()))"};
@@ -43,7 +43,8 @@ constexpr db::statement upsert_online_students{"accounts.upsert_online_students"
 
 page_subscriber load_page_subscriber(db::transaction& tx, const base::uuid& user_id, std::int64_t age)
 {
-    return db::read<page_subscriber>(tx.exec(select_facts, user_id, age, ignored_event_types).at(0));
+    return db::read<page_subscriber>(
+        tx.exec(select_page_subscriber, user_id, age, ignored_event_types).at(0));
 }
 
 bool affects_student_pages(std::string_view event_type)
@@ -54,7 +55,7 @@ bool affects_student_pages(std::string_view event_type)
 
 std::vector<base::uuid> ended_sessions(db::transaction& tx, const std::vector<base::uuid>& sessions)
 {
-    return db::column<base::uuid>(tx.exec(select_ended, sessions), "session_id");
+    return db::column<base::uuid>(tx.exec(select_ended_sessions, sessions), "session_id");
 }
 
 void record_online_students(

@@ -14,7 +14,7 @@ BOOST_DESCRIBE_STRUCT(play_link, (),
 
 namespace {
 
-constexpr db::statement delete_waiting{"accounts.delete_waiting",
+constexpr db::statement delete_unused_play_links{"accounts.delete_unused_play_links",
     "delete from accounts.play_links"
     " where session_id = $1 and course_id = $2 and lesson_id = $3 and used_at is null"};
 
@@ -28,6 +28,8 @@ constexpr db::statement select_unused_play_link{"accounts.select_unused_play_lin
     select *, used_at is not null as is_used from accounts.play_links where session_id = $1 and course_id = $2
       and lesson_id = $3 and used_at is null and expires_at > now() and not opens_window order by created_at desc limit 1)"};
 
+// $3 says whether the link is opened in a window of its own. It is null if the browser does not say, and then any link
+// matches.
 constexpr db::statement mark_play_link_used{"accounts.mark_play_link_used", R"(
     update accounts.play_links set used_at = now()
     where session_id = $1 and id_hash = $2 and used_at is null and expires_at > now()
@@ -43,7 +45,7 @@ constexpr db::statement update_video_of_link{
 constexpr db::statement update_lookup_request{"accounts.update_lookup_request",
     "update accounts.play_links set diagnosis_request_id = $2 where link_id = $1"};
 
-constexpr db::statement upsert_watched{"accounts.upsert_watched",
+constexpr db::statement upsert_lesson_view{"accounts.upsert_lesson_view",
     "insert into accounts.lesson_views as w (course_id, lesson_id, user_id) values ($1, $2, $3)"
     " on conflict (course_id, lesson_id, user_id) do update set last_at = now(), play_count = w.play_count + 1"};
 
@@ -65,7 +67,7 @@ bool has_stalled_before(db::transaction& tx, const play_link& link)
 
 void add_play_link(db::transaction& tx, const actor& by, const play_link& link, const std::string& id_hash)
 {
-    tx.exec(delete_waiting, link.session_id, link.course_id, link.lesson_id);
+    tx.exec(delete_unused_play_links, link.session_id, link.course_id, link.lesson_id);
     tx.exec(insert_play_link, link.link_id, db::bytea_param(id_hash), link.session_id, link.user_id,
         link.course_id, link.lesson_id, link.part, link.boom_media, link.opens_window, play_link_ttl.count());
     write_audit(tx, by, "video.watch",
@@ -106,7 +108,7 @@ void record_lookup_request(db::transaction& tx, const base::uuid& link_id, const
 
 void record_video_view(db::transaction& tx, const play_link& link)
 {
-    tx.exec(upsert_watched, link.course_id, link.lesson_id, link.user_id);
+    tx.exec(upsert_lesson_view, link.course_id, link.lesson_id, link.user_id);
 }
 
 int purge_play_links(db::transaction& tx, int limit)

@@ -43,17 +43,17 @@ std::optional<play_link> consume_play_link(db::transaction& tx, const base::uuid
 std::optional<play_link> find_play_link(
     db::transaction& tx, const base::uuid& session_id, const std::string& id_hash);
 
-// The link plays another video than it was made for.
+// Changes the link's video, which was replaced after the link was created.
 void set_video_of_link(db::transaction& tx, play_link& link, const std::string& boom_media);
 
-// The student has asked for help with this link's player.
+// Records that the student has pressed "Try again" in this link's player; `request_id` is the repair.
 void record_lookup_request(db::transaction& tx, const base::uuid& link_id, const base::uuid& request_id);
 
 // Records that the link's video is played, for the course's statistics. The record outlives the link.
 void record_video_view(db::transaction& tx, const play_link& link);
 
-// Deletes up to `limit` links that expired an hour ago, or a day ago if they were used, because their players
-// still report by them. Returns how many.
+// Deletes up to `limit` links that expired an hour ago, or a day ago if they were used, because a used link still
+// authenticates its player's progress reports. Returns how many.
 int purge_play_links(db::transaction& tx, int limit);
 
 // Whether the student has asked for help with another player of this lesson, in this session and within ten minutes.

@@ -5,9 +5,10 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Every reader of problems scans this table, and five students are enough for one.
+// Keeps the table small, because every query for problems scans it. Five students are enough to report a problem.
 constexpr int max_attempts_per_video = 100;
 
+// The OFFSET finds a row only if the video already has $4 attempts, and then nothing is written.
 constexpr db::statement upsert_playback_attempt{"accounts.upsert_playback_attempt", R"(
     insert into accounts.playback_attempts as a (course_id, boom_media, user_id)
     select $1, $2, $3
@@ -19,13 +20,14 @@ constexpr db::statement upsert_playback_attempt{"accounts.upsert_playback_attemp
 constexpr db::statement mark_left_for_window{"accounts.mark_left_for_window",
     "update accounts.playback_attempts set left_for_window = true where course_id = $1 and user_id = $2"};
 
+// This and select_failing_video use HAVING without GROUP BY: they return one row if the condition holds, else none.
 constexpr db::statement select_all_left_for_window{"catalog.select_all_left_for_window",
     "select from catalog.failing_playback where course_id = $1 having bool_and(left_for_window)"};
 
 constexpr db::statement delete_left_for_window{"accounts.delete_left_for_window",
     "delete from accounts.playback_attempts where course_id = $1 and left_for_window"};
 
-// A locked row belongs to a newer attempt, or to another playback that is clearing it.
+// Locked rows are skipped: a newer attempt is writing them, or another playback is already clearing them.
 constexpr db::statement clear_attempts{"accounts.clear_attempts", R"(
     with earlier as (
       select course_id, boom_media, user_id

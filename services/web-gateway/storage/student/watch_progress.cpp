@@ -18,7 +18,7 @@ namespace {
 
 constexpr db::statement select_players{"accounts.select_players", R"(
     select l.link_id, l.id_hash, l.user_id, l.course_id, l.lesson_id, l.part, l.boom_media, l.played_seconds as counted,
-      extract(epoch from now() - l.used_at)::int as lasts, coalesce(w.played_seconds, 0) as played_seconds,
+      extract(epoch from now() - l.used_at)::int as elapsed, coalesce(w.played_seconds, 0) as played_seconds,
       coalesce(w.position, 0) as position, coalesce(w.length, 0) as length, w.ended_at is not null as to_the_end
     from accounts.play_links l left join accounts.playback_positions w on w.user_id = l.user_id and w.course_id = l.course_id
       and w.lesson_id = l.lesson_id and w.part = l.part
@@ -41,9 +41,9 @@ using part_key = std::tuple<base::uuid, std::int64_t, std::int64_t, int>; // use
 
 struct known_part
 {
-    watched_part now{};
+    watched_part history{};
     int played_before = 0;
-    bool is_new = false; // there is something to write
+    bool is_changed = false; // there is something to write
 };
 
 struct known_player
@@ -74,17 +74,17 @@ void save_watched_parts(db::transaction& tx, const std::map<part_key, known_part
     std::vector<std::int64_t> courses, lessons, numbers, positions, lengths, played;
     std::vector<bool> ended;
     for (const auto& [key, progress] : parts) {
-        if (!progress.is_new)
+        if (!progress.is_changed)
             continue;
         const auto& [user, course, lesson, part] = key;
         users.push_back(user);
         courses.push_back(course);
         lessons.push_back(lesson);
         numbers.push_back(part);
-        positions.push_back(progress.now.position);
-        lengths.push_back(progress.now.length);
-        played.push_back(progress.now.played - progress.played_before);
-        ended.push_back(progress.now.to_the_end);
+        positions.push_back(progress.history.position);
+        lengths.push_back(progress.history.length);
+        played.push_back(progress.history.played - progress.played_before);
+        ended.push_back(progress.history.to_the_end);
     }
     if (!users.empty())
         tx.exec(upsert_watching, users, courses, lessons, numbers, positions, lengths, played, ended);
@@ -107,37 +107,37 @@ void record_heartbeats(
             db::get<std::int64_t>(row, "lesson_id"), db::get<int>(row, "part")};
         player.boom_media = db::get<std::string>(row, "boom_media");
         player.playback.counted = db::get<int>(row, "counted");
-        player.playback.elapsed = db::get<int>(row, "lasts");
+        player.playback.elapsed = db::get<int>(row, "elapsed");
         auto& part = parts[player.key];
-        part.now.played = part.played_before = db::get<int>(row, "played_seconds");
-        part.now.position = db::get<int>(row, "position");
-        part.now.length = db::get<int>(row, "length");
-        part.now.to_the_end = db::get<bool>(row, "to_the_end");
+        part.history.played = part.played_before = db::get<int>(row, "played_seconds");
+        part.history.position = db::get<int>(row, "position");
+        part.history.length = db::get<int>(row, "length");
+        part.history.to_the_end = db::get<bool>(row, "to_the_end");
         players.emplace(db::get_bytes(row, "id_hash"), player);
     }
     std::vector<base::uuid> links;
     std::vector<std::int64_t> counted;
     std::set<std::pair<std::int64_t, std::string>> started_videos; // by course
-    for (auto* batch : all) {
-        const auto found = players.find(batch->id_hash);
-        batch->is_known = found != players.end();
-        if (!batch->is_known)
+    for (auto* report : all) {
+        const auto found = players.find(report->id_hash);
+        report->is_known = found != players.end();
+        if (!report->is_known)
             continue;
         auto& part = parts.at(found->second.key);
-        batch->resume_at = resume_position(part.now, batch->beat.length);
+        report->resume_at = resume_position(part.history, report->beat.length);
         const bool is_first_playback = found->second.playback.counted == 0;
-        auto watched = part.now;
+        auto watched = part.history;
         auto playback = found->second.playback;
-        if (!apply_heartbeat(watched, playback, batch->beat))
+        if (!apply_heartbeat(watched, playback, report->beat))
             continue;
-        const bool is_evidence = is_first_playback || watched.to_the_end != part.now.to_the_end;
+        const bool is_evidence = is_first_playback || watched.to_the_end != part.history.to_the_end;
         if (is_evidence && !is_unlocked(tx, found->second.key))
             continue;
-        part.now = watched;
+        part.history = watched;
         found->second.playback = playback;
         if (is_first_playback)
             started_videos.emplace(std::get<1>(found->second.key), found->second.boom_media);
-        part.is_new = true;
+        part.is_changed = true;
         links.push_back(found->second.link_id);
         counted.push_back(found->second.playback.counted);
     }

@@ -19,9 +19,9 @@ struct heartbeat_report
     int resume_at = 0;     // result: where to resume, in seconds; 0: at the beginning
 };
 
-// Many players' reports at once. A player's first played second is evidence that the video works, and its end makes the
-// video watched. Both count only while the lesson is unlocked. The reports between them only move the student's position,
-// and are too many to check.
+// Stores the reports of many players at once. A player's first played second is evidence that the video works, and
+// reaching the end marks the video as watched, so those two reports count only if the lesson is unlocked. The frequent
+// reports between them only move the position, and skip that costly check.
 void record_heartbeats(
     db::transaction& tx, const base::keyring& keys, const std::vector<heartbeat_report*>& all);
 

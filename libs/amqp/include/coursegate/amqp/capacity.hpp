@@ -13,7 +13,7 @@ int queue_count(const topology& topology);
 // How many of them exist or can be declared. It tries with empty stand-ins, which expire after a crash.
 int available_queues(const settings& options, const topology& topology);
 
-// How many more connections the broker accepts now, up to `pending`.
+// How many more connections the broker accepts now, up to `limit`.
 int available_connections(const settings& options, int limit);
 
 // The number of consumers of these queues.

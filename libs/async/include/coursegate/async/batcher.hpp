@@ -35,7 +35,7 @@ class batcher
 public:
     using worker = std::function<task<void>(std::vector<Item>)>;
 
-    // `work` does it for all items or throws; at most `limit` of them at once.
+    // `work` processes a whole batch or throws. A batch has at most `limit` items.
     batcher(executor ex, std::size_t limit, worker work, const batch_options& options = {})
         : executor_(std::move(ex)), limit_(limit), work_(std::move(work)), options_(options),
           free_(options.concurrency)

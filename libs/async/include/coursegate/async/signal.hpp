@@ -1,4 +1,5 @@
-// A wake-up that means "something may have changed, check". Several set() calls before a wait count as one.
+// A wake-up that means "something may have changed, check". Several set() calls before a wait count as one. Also a
+// semaphore for coroutines.
 #pragma once
 
 #include "coursegate/async/task.hpp"

@@ -1,4 +1,4 @@
-// The one coroutine type of the project and the two ways to start one.
+// The one coroutine type of the project and its basic helpers.
 #pragma once
 
 #include <boost/asio/any_io_executor.hpp>

@@ -1,7 +1,7 @@
 // A small thread pool for blocking or CPU-heavy work that has no asynchronous form, such as inspecting a broker's
 // queue. The database has its own threads (libs/db).
 //
-//   const auto query = [broker] { return amqp::inspector(broker).depth("…"); };
+//   const auto query = [broker] { return amqp::inspector(broker).queue_depth("…"); };
 //   const auto depth = co_await threads.run(query);
 #pragma once
 

@@ -1,5 +1,5 @@
-// How long to wait before the next try: exponential with full jitter, so that many instances that lost the
-// same server do not come back at the same moment.
+// How long to wait before the next try: exponential backoff with jitter, so that many instances that lost the same
+// server do not come back at the same moment.
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-// Bytes as text and back.
+// Encodes bytes as text and back (hex, base64, percent encoding), computes hashes, and generates secure random bytes.
 #pragma once
 
 #include "coursegate/base/result.hpp"

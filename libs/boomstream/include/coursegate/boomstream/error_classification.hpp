@@ -8,7 +8,7 @@ namespace coursegate::boomstream {
 // True when Boomstream does not know the subscription, the video or the buyer that we named.
 bool needs_manual_fix(std::string_view provider_message);
 
-// True when that is the video. Such a refusal says nothing about the buyer.
+// True when the provider did not find the video. Such a refusal says nothing about the buyer.
 bool is_video_not_found(std::string_view provider_message);
 
 // True when the refusal is about our key and not about the student: the whole course waits then.

@@ -44,6 +44,7 @@ struct call_error
 template <class T>
 using call_result = boost::system::result<T, call_error>;
 
+// The parameters of a call about one buyer's access.
 struct access
 {
     base::secret api_key; // the author's project

@@ -6,8 +6,8 @@
 //   auto permit = co_await calls.acquire(priority);   // waits for one call
 //   const auto got = co_await calls.try_acquire(priority, 20);   // a worker learns how much work to claim
 //
-// Cost: one short statement, with asynchronous commit, for all calls of 50 ms. Calls in flight hold leased slots, and
-// the lease is renewed while the calls last. After a crash the lease expires and frees the slots.
+// Cost: one short statement, with asynchronous commit, for all calls that arrive within 50 ms. Calls in flight hold
+// leased slots, and the lease is renewed while the calls last. After a crash the lease expires and frees the slots.
 #pragma once
 
 #include "coursegate/async/component.hpp"

@@ -23,8 +23,8 @@ struct access_explanation
 // Formats a day: in the reader's format if that is known, else as "2026-01-05".
 using day_formatter = std::function<std::string(base::time_point)>;
 
-// `link_stepik` is where students link a Stepik account themselves; empty: they are told to ask an admin, who
-// can always do it.
+// `link_stepik` is the path of the page where students link a Stepik account themselves; empty: they are told to ask an
+// admin, who can always do it.
 access_explanation explain_access(const texts::localizer& tr, const access_trail& trail, stage current_stage,
     const day_formatter& day = {}, std::string_view link_stepik = {});
 
@@ -35,8 +35,8 @@ access_explanation explain_expired_access(const texts::localizer& tr, const expi
 access_explanation explain_closure(
     const texts::localizer& tr, const course& course, const course_closure& closure);
 
-// "The video will not unlock before 5 January 2027 at 09:00 (Moscow, UTC+3)." for a lesson that has a date ahead and whose
-// rule is not met yet; else empty. explain_access() includes it.
+// "The video will not unlock before 5 January 2027 at 09:00 (Moscow, UTC+3)." for a lesson that has a date ahead and
+// whose rule is not met yet; else empty. explain_access() includes it.
 std::string unlock_date_note(const texts::localizer& tr, const access_trail& trail);
 
 // For a course whose access ends within a week, or has ended: "Videos available until 5 January 2027"; else empty.

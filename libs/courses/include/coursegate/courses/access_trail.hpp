@@ -26,7 +26,7 @@ struct trail_student
     std::string locale;
     // The courses without a gradebook, if the student has no working Stepik connection; else empty.
     std::vector<std::int64_t> courses_to_connect{};
-    // The courses about which we have asked Stepik, without an answer so far. The student need not have them.
+    // The courses for which we have asked Stepik whether the student is enrolled, and have no answer yet.
     // Without a Stepik ID, the question is whether a student there has this email.
     std::vector<std::int64_t> unchecked_courses{};
 
@@ -72,7 +72,7 @@ struct trail_progress
         std::optional<int> position{}; // in the lesson, from 1; empty where the structure does not say
         bool is_reviewed = false;      // it is solved only after a review
         int max_submissions = 0;       // 0: no limit
-        // Only a gradebook tells these two.
+        // These two are known only in a course with a gradebook.
         int submissions = 0;
         bool is_in_review = false;
     };
@@ -102,8 +102,8 @@ struct trail_grant
     std::optional<std::string> revoked_by{};
     std::optional<std::string> revoke_reason{};
     std::optional<base::time_point> end_date{};
-    bool is_revoked = false;            // or is about to be, when Boomstream has deleted its buyers
-    bool has_entitlement_ended = false; // that is why it is revoked
+    bool is_revoked = false;            // also true while Boomstream has yet to delete its buyers
+    bool has_entitlement_ended = false; // it is revoked because its entitlement has ended
     std::string entitled_by{};          // the slice with whose entitlement it ends; empty: it is permanent
     bool has_no_devices = false; // unlocked, but plays only on devices that the student has used before
 
@@ -120,13 +120,13 @@ struct trail_watching
     base::time_point last_at{};
 };
 
-// The last manual decision about the lesson. For staff: what boomstream-grant has decided last.
+// The last manual decision about the lesson. On staff pages, it is instead boomstream-grant's last decision.
 struct trail_decision
 {
     bool open = false;
     std::string reason;                              // courses::reason, as a word
-    std::optional<std::string> by{};                 // who granted or closed it manually, …
-    std::optional<std::string> note{};               // … and why, for staff
+    std::optional<std::string> by{};                 // who granted or closed it manually
+    std::optional<std::string> note{};               // why, for staff
     std::optional<std::string> message_to_student{}; // what the student may read about it
     std::optional<base::time_point> decided_at{};
 };
@@ -194,7 +194,7 @@ enum class stage
     teaches,           // Stepik lists the user as staff, and keeps no progress for staff
     stepik_unreadable, // progress decides, and it can't be read now
     purchase_required, // the course is reserved: it unlocks only for buyers
-    steps_missing,     // and one of them can be solved now
+    steps_missing,     // tasks are unsolved, and one of them can be solved now
     waiting_for_review,
     no_attempts_left,
     tasks_not_open, // the lesson has not begun on Stepik

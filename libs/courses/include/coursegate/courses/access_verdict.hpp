@@ -1,11 +1,11 @@
 // Decides whether a lesson may be unlocked, and is the only code that does. boomstream-grant unlocks lessons by this
 // verdict, pages and the bot explain it, and authors use it to preview which students a new rule would benefit.
-// access_verdict.cpp has its two tables.
+// The decision is in find_basis() and decide_status() of access_verdict.cpp.
 //
 // Rules, structure and leaving the course never close an unlocked lesson, because its unlock is recorded
 // (unlock_history.hpp). Only three things do: a person, the end of access, and the end of an entitlement (bought, given
-// or won) if nothing else has unlocked the lesson. A grant that has not been requested yet follows rules, structure
-// and enrollment in both directions.
+// or won) if nothing else has unlocked the lesson. A grant that has not been sent to Boomstream yet is withdrawn if
+// rules, structure or enrollment change.
 //
 // A paused course unlocks nothing new. A lesson that the student already has is treated as in a running course, so that
 // its video can be replaced and repaired, and can move to another account.
@@ -15,7 +15,8 @@
 // A student's own end of access replaces the course's, earlier or later, and never cuts an entitlement short:
 // end_of_access().
 //
-// While staff have closed the course for a student, nothing is unlocked. The student's grants are kept for its reopening.
+// While staff have closed the course for a student, nothing is unlocked. The student's grants are kept for its
+// reopening.
 //
 // For a student who joined a reserved course later and has no entitlement, nothing new unlocks except the free
 // lessons. With an entitlement the lesson's rule may decide, as for everybody else, and the access that the rule
@@ -60,7 +61,7 @@ enum class reason
     not_enrolled,      // not enrolled in the course on Stepik, as far as we have read
     too_early,         // after_days: the day has not come
     scheduled,         // the rule is met, and the date of this lesson or its predecessor is ahead
-    waits_for_author,  // manual
+    waits_for_author,  // the rule is `manual`
     locked_manually,   // a person closed it
     not_in_course,     // the lesson is not part of the course (any more)
     no_stepik_account, // the account is not linked to Stepik, so there is no progress to look at
@@ -126,8 +127,9 @@ struct unlock
 {
     std::int64_t lesson_id = 0; // in which it was earned; its video may have moved since
     reason basis = reason::stays_open;
-    std::optional<std::int64_t> stepik_user_id{}; // its holder; empty: the account
-    std::optional<base::uuid> request_id{};       // it is void if this manual grant is undone
+    std::optional<std::int64_t>
+        stepik_user_id{}; // the Stepik ID that earned it and keeps it; empty: the account does
+    std::optional<base::uuid> request_id{}; // it is void if this manual grant is undone
     // It lasts only while an entitlement covers `lesson_id`: for the basis `entitled`, one that unlocks at once. The
     // value is the slice that reported the entitlement. Empty: it is permanent.
     std::string entitled_by{};
@@ -153,7 +155,7 @@ struct lesson_status
     bool in_review = false; // every task that is not solved waits for its review
     bool confirmed = false; // a grant is confirmed, and is not being revoked
     // These three come from replay_unlocks().
-    std::vector<unlock> unlocks{}; // the sent ones
+    std::vector<unlock> unlocks{}; // those with `is_sent`
     manual_override manual = manual_override::none;
     std::optional<base::uuid> request_id{}; // of `manual`
 
@@ -189,15 +191,15 @@ enum class access_action
 struct verdict
 {
     bool open = false; // the lesson is unlocked, or all conditions for unlocking it are met
-    courses::reason reason = courses::reason::not_passed; // of that status; pages explain it
+    courses::reason reason = courses::reason::not_passed; // why it is open or locked; pages explain it
     access_action action = access_action::revoke;
 
     // While something unlocks the lesson:
-    std::optional<courses::reason> basis{};   // what does so, as soon as no prerequisite is missing
+    std::optional<courses::reason> basis{};   // what unlocks it, once no prerequisite is missing
     std::optional<std::size_t> entitlement{}; // index of the entitlement with which the access ends
     std::vector<unlock> earned{};             // all that unlocks it now, apart from what is recorded
 
-    // While nothing does:
+    // While nothing unlocks it:
     bool has_lost_access = false;               // an entitlement had unlocked it, and has ended
     std::optional<base::time_point> opens_at{}; // the future day that this lesson or its predecessor awaits
     // The date ahead in the author's calendar, if the student waits for it or can meet the rule before it.
@@ -210,8 +212,8 @@ struct verdict
 };
 
 // When access to a lesson ends for a student; empty: never. That is `own_end`, or else the course's end. Entitlements
-// to the lesson put `own_end` off for as long as they follow each other without a gap, up to the later of the two dates.
-// `lesson_id` 0 stands for a lesson that only entitlements to the whole course cover.
+// to the lesson put `own_end` off for as long as they follow each other without a gap, up to the later of the two
+// dates. `lesson_id` 0 stands for a lesson that only entitlements to the whole course cover.
 std::optional<base::time_point> end_of_access(const course& course, std::optional<base::time_point> own_end,
     const std::vector<entitlement>& entitlements, std::int64_t lesson_id, base::time_point now);
 

@@ -1,4 +1,5 @@
-// A course's certificate as the dashboard and the bot show it. A module has the pages.
+// A course's certificate as the dashboard and the bot show it. The certificate's own pages belong to the rewards
+// module.
 #pragma once
 
 #include "coursegate/courses/states.hpp"
@@ -16,7 +17,7 @@ struct course_certificate
 {
     award_state state = award_state::offered;
     std::string path{};                        // the page of the student's next step
-    std::optional<certificate_step> missing{}; // the first one
+    std::optional<certificate_step> missing{}; // the first step that is not done
 };
 
 struct certificate_view
@@ -26,10 +27,8 @@ struct certificate_view
     std::string action;
     std::string path; // on the site, and in the Mini App
 
-    bool is_reached() const
-    {
-        return state == award_state::earned || state == award_state::issued;
-    } // its action is the next step
+    // If so, `action` is the student's next step in the course.
+    bool is_reached() const { return state == award_state::earned || state == award_state::issued; }
 };
 
 std::optional<certificate_view> make_certificate_view(

@@ -94,7 +94,7 @@ struct course_view
 {
     std::int64_t course_id = 0;
     std::string title;
-    std::string end;          // the text from access_expiry_text
+    std::string end;          // when access ends: the text from access_expiry_text
     std::string cover;        // URL of its image; empty: none
     bool is_selected = false; // the home page shows its card and its outline
     std::optional<base::time_point> last_read_at{};
@@ -137,7 +137,7 @@ std::string task_progress_text(const texts::localizer& tr, const access_trail& t
 // `link_stepik` as for explain_access.
 dashboard_view make_dashboard_view(
     const texts::localizer& tr, const student_snapshot& snapshot, std::string_view link_stepik);
-// The same of one course of `snapshot`.
+// The view of one course of `snapshot`.
 course_view make_course_view(
     const texts::localizer& tr, const student_snapshot& snapshot, const student_course& studied);
 

@@ -61,6 +61,7 @@ private:
     bool must_reconnect_ = false;
     bool is_blocked_permanently_ = false; // of `blocked_`
     std::int64_t blocked_work_id_ = 0;    // a lesson before `locked_` whose tasks the student has sent in
+    // The best candidate of each kind so far; result() chooses among them.
     next_action begun_, new_video_, unwatched_, coming_, locked_, blocked_, for_sale_, scheduled_;
 };
 
@@ -72,7 +73,7 @@ next_action choose_next_action(
 next_action choose_next_action(const student_snapshot& view, const student_course& course,
     const std::function<bool(const visible_lesson&)>& is_candidate);
 
-// For two weeks, and for as long as no video is unlocked.
+// The entitlement that has ended last. It is reported for two weeks, or for as long as no video is unlocked.
 std::optional<expired_access> find_expired_access(const student_course& course, base::time_point now);
 
 // Whether the locked lesson asks for the renewal of `trail.expired`, because the student has no tasks that unlock it.

@@ -1,5 +1,5 @@
-// A position is only valid in the recording in which it was reached. Recordings are told apart by their lengths, so that a
-// corrected copy of a video still resumes.
+// A position is only valid in the recording in which it was reached. Recordings are told apart by their lengths, so
+// that a corrected copy of a video still resumes.
 #pragma once
 
 namespace coursegate::courses {

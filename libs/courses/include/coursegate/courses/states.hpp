@@ -23,8 +23,8 @@ constexpr grant_state fallback_of(grant_state)
     return grant_state::pending;
 }
 
-// Why a grant is revoked: a lock, the undoing of a manual grant, the end of its entitlement, or anything else that leaves
-// its lesson without a basis, such as a reset.
+// Why a grant is revoked: a lock, the undoing of a manual grant, the end of its entitlement, or anything else that
+// leaves its lesson without a basis, such as a reset.
 // Column: access.grants.revocation_kind.
 BOOST_DEFINE_ENUM_CLASS(revocation_kind, manual, undone, entitlement_ended, no_rule)
 

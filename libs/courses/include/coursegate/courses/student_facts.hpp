@@ -59,19 +59,20 @@ struct student_facts
     std::optional<std::int64_t> stepik_user_id{};
     bool has_code = false;
     std::vector<std::int64_t> courses_to_connect{}; // as in trail_student
-    std::vector<std::int64_t> unchecked_courses{};  // the same
+    std::vector<std::int64_t> unchecked_courses{};  // as in trail_student
     // The courses where Stepik lists the student, or where the student has a grant, an entitlement,
     // an end of access or a closure; ascending.
     std::vector<student_course> courses;
     std::vector<library_item> home_items{};
 };
 
-// Set `at_once` if the statements do not share a snapshot. Then it returns nullopt where they must: a course's
-// syllabus is not cached, or a check was requested recently.
+// Set `without_snapshot` if `tx` gives each statement its own snapshot. The function then returns nullopt if it needs
+// one snapshot for all, and the caller retries in one: a course's syllabus is not cached, or a check was requested
+// recently.
 std::optional<student_facts> load_student_facts(
-    db::transaction& tx, const base::uuid& user_id, bool at_once, bool with_home_items = false);
+    db::transaction& tx, const base::uuid& user_id, bool without_snapshot, bool with_home_items = false);
 
-// The same for many students, with `at_once`. Most of them need only the first statement.
+// The same for many students, with `without_snapshot`. Most of them need only the first statement.
 std::map<base::uuid, std::optional<student_facts>> load_facts_for_students(
     db::transaction& tx, const std::vector<base::uuid>& user_ids, bool with_home_items);
 

@@ -32,13 +32,12 @@ async::task<student_snapshot> load_student_snapshot(
     db::pool& db, const base::uuid& user_id, bool with_home_items = false);
 
 // Batches load_student_snapshot() for bursts of thousands of requests. Requests that arrive while a statement runs
-// go into the next statement; a single request never waits. Lives on `ex`, and must outlive every call.
+// go into the next statement; a single request never waits. Lives on the executor `ex`, and must outlive every call.
 class snapshot_loader
 {
 public:
-    // One statement reads at most `batch_size` students, and at most `at_once` statements run
-    // concurrently.
-    snapshot_loader(async::executor ex, db::pool& db, std::size_t batch_size, std::size_t at_once,
+    // One statement reads at most `batch_size` students, and at most `concurrency` statements run at a time.
+    snapshot_loader(async::executor ex, db::pool& db, std::size_t batch_size, std::size_t concurrency,
         bool with_home_items = true);
     ~snapshot_loader();
 
@@ -73,12 +72,12 @@ student_status student_status_of(const trail_student& student, const student_cou
 // Since when no video of the course is unlocked for the student because access has ended; empty: it has not.
 std::optional<base::time_point> access_expired_at(const student_course& studied, base::time_point now);
 
-// access_expiry_text() of access_explanation.hpp for a whole course, with the student's own end. Of a closed
-// course it says that.
+// access_expiry_text() of access_explanation.hpp for a whole course, with the student's own end. For a course that is
+// closed for the student, it says "Closed by the author".
 std::string access_expiry_text(const texts::localizer& tr, const student_course& studied);
 
-// Decides whether this student may access this lesson. `trail` must name the student, the course and the lesson. Reads the
-// current facts and stores the verdict in `trail`.
+// Decides whether this student may access this lesson. `trail` must name the student, the course and the lesson. Reads
+// the current facts and stores the verdict in `trail`.
 void evaluate_lesson_access(db::transaction& tx, access_trail& trail);
 
 // Calls `show` for each lesson of the course, in order. Skips a lesson that has left the course and is not unlocked,

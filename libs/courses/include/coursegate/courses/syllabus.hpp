@@ -40,9 +40,9 @@ struct syllabus
     std::string cover{}; // our URL of Stepik's cover, or else of the first poster; empty: neither exists
 };
 
-// A syllabus version is a string that changes with every edit: triggers count changes to videos, rules and dates, stepik-sync
-// records the sync time in the transaction that stores Stepik's data, and boomstream-grant counts updates of video
-// details. Any statement that reads the version must build it as "student.select_version" (syllabus.cpp) does.
+// A syllabus version is a string that changes with every edit: triggers count changes to videos, rules and dates,
+// stepik-sync records the sync time in the transaction that stores Stepik's data, and boomstream-grant counts updates
+// of video details. Any statement that reads the version must build it as "student.select_version" (syllabus.cpp) does.
 
 // A cache of each course's last syllabus, shared by a pool's transactions (db::transaction::shared_instance). A page
 // reads the student's facts and the syllabus version in one statement, and so from one snapshot. An entry for that
@@ -78,7 +78,7 @@ std::shared_ptr<const syllabus> load_syllabus(
 // empty before the first structure sync.
 std::vector<lesson> load_course_lessons(db::transaction& tx, std::int64_t course_id);
 std::vector<media_part> load_course_media(db::transaction& tx, std::int64_t course_id); // by lesson and part
-// Call it after load_course_media(), so that no video is known to have moved without its students.
+// Call it after load_course_media(), so that every move that the media reflect is also listed here.
 std::vector<video_move> load_video_moves(db::transaction& tx, std::int64_t course_id);
 std::vector<access_rule> load_access_rules(db::transaction& tx, std::int64_t course_id);
 

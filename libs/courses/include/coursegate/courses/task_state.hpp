@@ -1,5 +1,5 @@
-// Whether a student can solve a task now, and if not, why. These states only choose words: they never take a pass or a
-// video away. learning.v_blocked_lessons repeats three of them in SQL for authors' lists.
+// Whether a student can solve a task now, and if not, why. These states only select the explanation: they never take a
+// pass or a video away. learning.v_blocked_lessons repeats three of them in SQL for authors' lists.
 #pragma once
 
 #include "coursegate/base/enums.hpp"
@@ -12,7 +12,7 @@ namespace coursegate::courses {
 // API: Progress.missing_steps.state.
 enum class task_state
 {
-    unsolved, // and can be solved now
+    unsolved, // it can be solved now
     not_open,
     closed,
     no_attempts_left,

@@ -1,3 +1,4 @@
+// Changes tables and views of a live database without blocking its readers for long.
 #pragma once
 
 #include "coursegate/db/transaction.hpp"

@@ -42,7 +42,7 @@ struct statement
 {
     std::string_view name; // "learning.upsert_lesson_rows"; public: dashboards use it
     std::string_view sql;  // parameters $1, $2, …
-    plan_policy plan{};    // a name that comes with a second text is planned on each call
+    plan_policy plan{};    // if a name is reused with different SQL, that SQL is planned on each call
 };
 
 } // namespace coursegate::db

@@ -45,7 +45,7 @@ struct envelope
     std::string data; // JSON text of the `data` member
 
     std::string routing_key() const; // "lesson_passed.v1"
-    std::string serialize() const;   // the JSON text that continues the wire
+    std::string serialize() const;   // the JSON text that goes on the wire
     cause as_cause() const;          // for events caused by this event
 };
 

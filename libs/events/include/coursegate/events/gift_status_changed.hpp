@@ -1,6 +1,6 @@
-// gift_status_changed: a wanted gift is done, refused, unknown or not done. telegram.v_gift_calls holds the outcome;
-// the event only tells readers to check it, and comes again when the outcome changes. Published by
-// telegram-bot, in the transaction that stores the outcome; read by rewards, which acts on it.
+// gift_status_changed: a requested gift is done, refused, unknown or not done. telegram.v_gift_calls holds the outcome;
+// the event only tells readers to check it, and comes again when the outcome changes. Published by telegram-bot, in the
+// transaction that stores the outcome; read by rewards, which acts on it.
 #pragma once
 
 #include "coursegate/events/field_codec.hpp"

@@ -1,5 +1,5 @@
-// post_status_changed: a wanted post has an outcome. telegram.v_posts holds the outcome; the event only tells readers
-// to check it. Published by telegram-bot, in the transaction that stores the outcome; read by publisher.
+// post_status_changed: a requested post has an outcome. telegram.v_posts holds the outcome; the event only tells
+// readers to check it. Published by telegram-bot, in the transaction that stores the outcome; read by publisher.
 #pragma once
 
 #include "coursegate/events/field_codec.hpp"

@@ -22,7 +22,7 @@ struct readers
     bool support = false;
     std::optional<std::vector<std::int64_t>> authors_of{std::in_place}; // courses; nullopt: all courses
 };
-inline const readers everybody{true, true, std::nullopt};
+inline const readers everybody{/*operators=*/true, /*support=*/true, std::nullopt};
 
 // The roles of a member of staff (site::staff_rights). Operators and admins see the faults of every author.
 template <class Rights>
@@ -44,7 +44,7 @@ struct fault
     std::string detail;          // the provider's own message
     std::vector<texts::phrase> reasons;
     std::int64_t rows = 1; // how many faults of load_faults() this one stands for
-    // The same number in the faults about one key that several courses hold from one person.
+    // Groups faults about one API key: it is equal for all courses to which one person has given that key.
     std::optional<std::int64_t> key_id{};
 
     bool is_critical() const;                       // otherwise it is a warning

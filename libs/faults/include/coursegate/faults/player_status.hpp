@@ -1,4 +1,5 @@
-// What we know about the messages of a Boomstream project's player. They are documented, but unproved.
+// Whether a Boomstream project's player reports playback to the page. Boomstream documents such messages, but we rely
+// on them only after we have seen one.
 #pragma once
 
 #include "coursegate/base/enums.hpp"

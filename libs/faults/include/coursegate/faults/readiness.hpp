@@ -1,5 +1,5 @@
-// The result of the main job in one figure for each course. The site, the bot, coursegate-ctl and the metrics all read it
-// here. It counts the rows of catalog.waiting_students.
+// For each course, how many of the videos that students have earned are ready to play. The site, the bot,
+// coursegate-ctl and the metrics all read it here. It counts the rows of catalog.waiting_students.
 #pragma once
 
 #include "coursegate/db/pool.hpp"

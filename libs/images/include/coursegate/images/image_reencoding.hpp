@@ -46,7 +46,7 @@ struct limits
 };
 inline constexpr limits poster_limits{640, 360, 40 * 1024};
 
-// Returns the image upright, in sRGB, and scaled down to fit `pending`. Errors: every errc.
+// Returns the image upright, in sRGB, and scaled down to fit `bounds`. Errors: every errc.
 base::result<bitmap> decode(std::string_view file, const limits& bounds);
 
 // The name of a well-known format that decode() refuses, such as "HEIC". Empty for any other file.

@@ -7,8 +7,8 @@
 
 namespace coursegate::input {
 
-// `user_details`: known facts about the user: email, names, the site's name. A word typed in the other keyboard layout counts
-// as the same word. Takes a tenth of a millisecond, however long the password is.
+// `user_details`: known facts about the user: email, names, the site's name. A word typed in the other keyboard layout
+// counts as the same word. Takes a tenth of a millisecond, however long the password is.
 bool is_easy_to_guess(std::string_view password, const std::vector<std::string>& user_details);
 
 } // namespace coursegate::input

@@ -35,8 +35,8 @@ std::string strip_digit_separators(std::string_view text);
 // Not for display.
 std::string fold_for_comparison(std::string_view text);
 
-// Like fold_for_comparison(), and also removes blanks and punctuation, which people use inconsistently. Symbols stay: C++
-// is not C#.
+// Like fold_for_comparison(), and also removes blanks and punctuation, which people use inconsistently. Symbols stay:
+// C++ is not C#.
 std::string fold_without_punctuation(std::string_view text);
 
 } // namespace coursegate::input

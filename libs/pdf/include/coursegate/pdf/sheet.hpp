@@ -22,8 +22,9 @@ struct sheet
     base::time_point made_at{}; // given, so that the same sheet gives the same file
 };
 
-// The bytes of the file. It is one page, whatever is in it: a text that is too long for its place ends with "…". Texts are
-// UTF-8; a character that no installed font has is left out. Takes some 10 ms. Throws std::runtime_error when Cairo fails.
+// The bytes of the file. It is one page, whatever is in it: a text that is too long for its place ends with "…". Texts
+// are UTF-8; a character that no installed font has is left out. Takes some 10 ms. Throws std::runtime_error when Cairo
+// fails.
 std::string render(const sheet& content);
 
 } // namespace coursegate::pdf

@@ -66,8 +66,8 @@ enum class audience_use
     download,
 };
 
-// Each term needs the right of its kind, and `use` needs its own. A subject that `viewer` may not see is treated like one
-// that does not exist: find_audience() returns nullopt, and require_audience() throws `request_error` (not_found).
+// Each term needs the right of its kind, and `use` needs its own. A subject that `viewer` may not see is treated like
+// one that does not exist: find_audience() returns nullopt, and require_audience() throws `request_error` (not_found).
 std::optional<audience> find_audience(
     db::transaction& tx, const visitor& viewer, const audience_filter& filter, audience_use use);
 audience require_audience(
@@ -94,8 +94,8 @@ std::string describe_audience(const texts::localizer& tr, const audience& select
 // The terms that `viewer` can add to a filter, in the order of their kinds.
 std::vector<audience::part> list_audience_choices(db::transaction& tx, const visitor& viewer);
 
-// The data of the partial `audience_actions`: the buttons that `viewer` may use. Null if there are none, or nobody is in
-// the audience.
+// The data of the partial `audience_actions`: the buttons that `viewer` may use. Null if there are none, or nobody is
+// in the audience.
 nlohmann::json audience_actions(db::transaction& tx, const visitor& viewer, std::string_view terms,
     std::optional<std::int64_t> course_id = {});
 // For a caller that has counted the audience already.

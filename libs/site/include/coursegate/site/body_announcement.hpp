@@ -1,6 +1,7 @@
-// web-gateway's announcement of a large body to a daemon. The signature of the caller (signed_caller.hpp) covers the
-// body, so a daemon can check it only after reading all of the body. This header lets the daemon refuse
-// everybody else's large body before it reads on. The header permits sending, and nothing else.
+// A signed header with which web-gateway announces the size of a large request body to a daemon. The caller's signature
+// (signed_caller.hpp) covers the body, so the daemon can verify it only after reading the whole body. This header can
+// be verified first, so the daemon can refuse a large body from an unauthenticated sender without reading it. It
+// authorizes only the upload: the request still needs the caller's signature.
 #pragma once
 
 #include "coursegate/base/clock.hpp"

@@ -1,4 +1,5 @@
-// A value from outside that must be one of a few words. The error names the field, and lists the words that are accepted.
+// A value from outside that must be one of a few words. The error names the field, and lists the words that are
+// accepted.
 #pragma once
 
 #include "coursegate/base/enums.hpp"
@@ -9,7 +10,7 @@
 
 namespace coursegate::site {
 
-// For words that are no state, such as a form's buttons. Throws `request_error` (invalid_value).
+// For words that have no enum, such as a form's buttons. Throws `request_error` (invalid_value).
 std::string validate_one_of(
     std::string_view text, const std::string& field, const std::vector<std::string_view>& accepted);
 

@@ -20,8 +20,9 @@ class contact_links
 {
 public:
     contact_links() = default;
-    // One statement. The permission `students` opens the page of any contact. Another one does if the person has a row
-    // of accounts.v_contact_activity that needs it: name it as `listed_by` if the page lists such rows.
+    // Runs one statement. The permission `students` opens the page of any contact. Another permission opens it only if
+    // the person has a row of accounts.v_contact_activity that needs that permission: pass it as `listed_by` if the
+    // page lists such rows.
     contact_links(db::transaction& tx, const visitor& viewer, const std::vector<base::uuid>& people,
         right listed_by = right::students);
 

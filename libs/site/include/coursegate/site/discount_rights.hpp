@@ -11,7 +11,7 @@
 
 namespace coursegate::site {
 
-// It needs `large_codes`.
+// A discount of more than half needs the right `large_codes`.
 inline bool is_large_discount(
     int percent, const std::optional<base::money>& less, std::span<const base::money> prices)
 {
@@ -20,7 +20,7 @@ inline bool is_large_discount(
     });
 }
 
-// It needs `free_access`, too.
+// A discount that leaves nothing or a nominal price also needs the right `free_access`.
 inline bool is_free_discount(
     int percent, const std::optional<base::money>& less, std::span<const base::money> prices)
 {

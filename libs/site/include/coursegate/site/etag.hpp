@@ -11,8 +11,8 @@ namespace coursegate::site {
 // a list, "*" for any, and a cache may have made the tag weak).
 http::response with_etag(const http::request& request, http::response response);
 
-// Optimistic locking: a client that sends the ETag of `now` in If-Match wants to change only that version. Throws
+// Optimistic locking: a client that sends the ETag of `current` in If-Match wants to change only that version. Throws
 // `request_error` (outdated) if the resource has changed since. Without If-Match nothing is checked.
-void require_etag_match(const http::request& request, const nlohmann::json& now);
+void require_etag_match(const http::request& request, const nlohmann::json& current);
 
 } // namespace coursegate::site

@@ -18,8 +18,8 @@ using response_factory = std::function<async::task<http::response>()>;
 // 304 if the client already has that version; all other responses are marked no-store.
 async::task<http::response> respond_with_json(http::request& request, response_factory make);
 
-// For people, in a daemon whose pages web-gateway frames: the same outcomes as page parts, in the reader's language.
-// The response names the field of a refused form in refused_field_header.
+// For people, in a daemon whose pages web-gateway wraps in its layout: the same outcomes as page parts, in the reader's
+// language. The response names the field of a refused form in refused_field_header.
 async::task<http::response> respond_with_page(
     http::request& request, const pages& site_pages, const visitor& viewer, response_factory make);
 

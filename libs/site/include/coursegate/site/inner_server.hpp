@@ -9,8 +9,8 @@
 //     return daemon.run({}, {server});
 //
 // The gateway has already checked rights, csrf and rate limits. A `request_error` from a route's `handler` becomes the
-// matching page or API response (handler_responses.hpp). A crash loses the requests in progress; the caller gets a 503 or, if
-// the request may have taken effect, is told that the outcome is unknown.
+// matching page or API response (handler_responses.hpp). A crash loses the requests in progress; the caller gets a 503
+// or, if the request may have taken effect, is told that the outcome is unknown.
 #pragma once
 
 #include "coursegate/base/secret.hpp"
@@ -31,8 +31,8 @@ class slice_daemon;
 
 namespace coursegate::site {
 
-// The handler of one route. `viewer` lives as long as the call, so a stream must copy it. A visitor who is not signed in
-// has is_authenticated() false, but still has a language. The handler responds with a part
+// The handler of one route. `viewer` lives as long as the call, so a stream must copy it. A visitor who is not signed
+// in has is_authenticated() false, but still has a language. The handler responds with a part
 // (to_response(pages::render_content(…))), JSON, a file, a redirect to a local path or a stream. Cookies don't pass
 // through the gateway.
 using route_handler = std::function<async::task<http::response>(http::request&, const visitor& viewer)>;
@@ -48,7 +48,7 @@ struct inner_route
 };
 
 // For handlers whose first parameter is a context: after `const auto by = with_context(ctx);`, `by(handler)` is a
-// route handler that calls handler(ctx, request, who). The context must outlive the routes.
+// route handler that calls handler(ctx, request, viewer). The context must outlive the routes.
 template <class Context>
 auto with_context(const Context& context)
 {

@@ -3,9 +3,9 @@
 //     BOOST_DESCRIBE_STRUCT(guest, (), (guest_id, email, until))
 //     json_of(guests); // [{"guest_id": "018f…", "email": "ann@example.org", "until": null}]
 //
-// The description that db/rows.hpp reads by serves here, too, when it is in a header. Every member that it names is
-// then public. A row with private columns keeps its description beside its statement, and its response is written by
-// hand.
+// The same BOOST_DESCRIBE_STRUCT that db/rows.hpp uses works here if it is in a header. Every member that it lists then
+// appears in the API. A row with private columns keeps its description beside its statement, and its response is
+// written by hand.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -24,13 +24,13 @@
 
 namespace coursegate::site {
 
-// A described enum becomes its API name, a uuid and another enum their to_string(), a time ISO 8601, a duration a number in the unit of its type, an
-// optional null or its value, a vector a list, a described struct an object. Money is {"currency": "RUB", "amount":
-// "1500.00"}. All else is as nlohmann::json writes it.
+// A described enum becomes its API name, a uuid and another enum their to_string(), a time ISO 8601, a duration a
+// number in the unit of its type, an optional null or its value, a vector a list, a described struct an object. Money
+// is {"currency": "RUB", "amount": "1500.00"}. All else is as nlohmann::json writes it.
 //
 // A struct whose response has more or other members gets a json_of() of its own, which may begin with site::json_of().
-// Declare it in the struct's namespace, not in an unnamed one: only there do optionals, vectors and structs that hold
-// it find it.
+// Declare it in the struct's namespace, not in an unnamed one: otherwise argument-dependent lookup does not find it for
+// optionals, vectors and structs that contain the struct.
 template <class T>
 nlohmann::json json_of(const T& value)
 {

@@ -6,7 +6,7 @@
 //         submitted.reject_unread_fields();
 //         … // one transaction
 //     };
-//     const auto error = co_await catch_form_error_text(app.pages, who, work()); // for the page, shown again with 422
+// const auto error = co_await catch_form_error_text(app.pages, viewer, work()); // for the page, shown again with 422
 #pragma once
 
 #include "coursegate/site/form.hpp"

@@ -12,10 +12,10 @@ struct page_translator : localizer
         : page_translator(site_pages, reader_of(viewer))
     {}
     page_translator(const pages& site_pages, reader viewer)
-        : localizer(site_pages.translations(), viewer), seen_by(std::move(viewer))
+        : localizer(site_pages.translations(), viewer), page_reader(std::move(viewer))
     {}
 
-    reader seen_by;
+    reader page_reader; // for functions that take a `reader`
 };
 
 } // namespace coursegate::site

@@ -62,7 +62,7 @@ public:
     http::response render(
         std::string_view page, const nlohmann::json& data, const reader& viewer, int status = 200) const;
 
-    // render_content() renders a page without layout.html, for a daemon whose pages web-gateway frames. wrap_in_layout() puts
+    // render_content() renders a page without layout.html, for a daemon behind web-gateway. wrap_in_layout() puts
     // such a part into the layout, for web-gateway; its `data` is as for render().
     page_part render_content(std::string_view page, const nlohmann::json& data, const reader& viewer) const;
     http::response wrap_in_layout(

@@ -50,7 +50,7 @@ public:
     // For a Stepik id, the URL of its page is accepted, too.
     std::int64_t integer(const char* name);
     std::optional<std::int64_t> optional_integer(const char* name);
-    std::optional<int> optional_integer(const char* name, int min_value, int limit);
+    std::optional<int> optional_integer(const char* name, int min_value, int max_value);
     std::optional<std::optional<std::int64_t>> nullable_integer(const char* name);
     bool flag(const char* name);
     std::optional<bool> optional_flag(const char* name);
@@ -109,8 +109,8 @@ public:
     std::optional<std::int64_t> number(const char* name); // above 0
     std::optional<std::int64_t> id(const char* name);     // above 0, or the URL of a page of Stepik's
     std::int64_t required_id(const char* name);
-    int limit(int fallback, int limit); // `limit`
-    std::optional<base::uuid> cursor(); // `cursor`: opaque to clients, the last row's id
+    int limit(int fallback, int max_value); // the parameter `limit`
+    std::optional<base::uuid> cursor();     // `cursor`: opaque to clients, the last row's id
     int offset(); // `cursor` as an offset, for a list that is recomputed on each request
     std::optional<std::string> language(); // `lang`
     void reject_unread_fields() const;

@@ -1,6 +1,7 @@
 // The identity behind a request that web-gateway passes on to a daemon. The gateway signs it in a header that
 // it never accepts from outside. The key is derived from the daemon's GATEWAY_TOKEN, which only the gateway
-// and that daemon know. The key opens no API, and the token opens only the `calls` of the daemon's slice.json.
+// and that daemon know. The derived key gives no access to web-gateway's API, and the token gives access only to the
+// `calls` of the daemon's slice.json.
 #pragma once
 
 #include "coursegate/base/clock.hpp"

@@ -22,7 +22,7 @@ std::string validate_phone(
 std::string validate_media_code(std::string_view text, const std::string& field);
 // A whole number.
 std::int64_t validate_number(
-    std::string_view text, const std::string& field, std::int64_t min_value, std::int64_t limit);
+    std::string_view text, const std::string& field, std::int64_t min_value, std::int64_t max_value);
 // The Stepik id of a course, a lesson or a person, or the URL of its page. The name of `field` decides which of the
 // three is expected.
 std::int64_t validate_stepik_id(std::string_view text, const std::string& field);
@@ -32,9 +32,9 @@ std::int64_t validate_stepik_id(std::string_view text, const std::string& field)
 // A Boomstream subscription code: 1–64 characters [A-Za-z0-9_-].
 std::string validate_subscription_code(std::string_view text, const std::string& field);
 
-// One line of at most `limit` characters, cleaned; may be empty unless `min_value` says otherwise.
+// One line of at most `limit` characters, cleaned; it must have at least `min_length`.
 std::string validate_line(
-    std::string_view text, const std::string& field, std::size_t limit, std::size_t min_value = 0);
+    std::string_view text, const std::string& field, std::size_t limit, std::size_t min_length = 0);
 
 // A key or secret of another system: 1–`limit` printable ASCII characters without blanks. The error message
 // never quotes the key.
@@ -43,7 +43,7 @@ std::string validate_key(std::string_view text, const std::string& field, std::s
 std::string validate_locale(std::string_view text, const std::string& field); // ru, uk, en
 std::int64_t validate_id(std::int64_t value, const std::string& field);       // > 0
 std::int64_t validate_range(
-    std::int64_t value, const std::string& field, std::int64_t min_value, std::int64_t limit);
+    std::int64_t value, const std::string& field, std::int64_t min_value, std::int64_t max_value);
 base::uuid validate_uuid(std::string_view text, const std::string& field);
 base::time_point validate_time(std::string_view text, const std::string& field); // ISO 8601 with a zone
 

@@ -33,7 +33,7 @@ constexpr sign_in_kind fallback_of(sign_in_kind)
     return sign_in_kind::staff_link;
 }
 
-// Whether staff gave out what began the session, and so may hold it themselves.
+// Whether the session began with a code or a link that staff issued, so that the visitor may be that staff member.
 constexpr bool is_issued_by_staff(std::optional<sign_in_kind> signed_in_by)
 {
     if (!signed_in_by)
@@ -59,7 +59,7 @@ struct auth_state
 {
     std::optional<sign_in_kind> signed_in_by{}; // empty: there is no session
     base::time_point signed_in_at{};
-    // When the second factor was shown in this session.
+    // When the second factor was verified in this session.
     std::optional<base::time_point> second_factor_verified_at{};
     bool has_factor = false; // the account has a second factor
     base::time_point now{};  // by the database's clock

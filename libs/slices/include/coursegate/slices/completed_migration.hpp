@@ -1,5 +1,6 @@
 // Tells a daemon whether `coursegate-ctl migrate` has run to its end for this build. The daemon's own schema_migrations
-// cannot: the views that it reads and its privileges come later. The record is a comment, which every role may read.
+// cannot show that, because the views that it reads and its privileges are created later. The record is a comment on
+// the schema `accounts`, which every role may read.
 #pragma once
 
 #include "coursegate/db/pool.hpp"

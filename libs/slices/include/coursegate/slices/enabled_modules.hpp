@@ -28,7 +28,7 @@ const std::vector<slice>& slices_for(const module_set& modules);
 // Applies to the whole process. Until the first call, all modules are enabled.
 void set_enabled(const module_set& modules);
 module_set enabled_modules();
-const std::vector<slice>& enabled_slices(); // selected(enabled_modules())
+const std::vector<slice>& enabled_slices(); // slices_for(enabled_modules())
 bool is_enabled(std::string_view service);  // true for the core, false for an unknown name
 
 // Enables exactly these modules during its lifetime.

@@ -15,7 +15,8 @@ const slice* owner_of_login(std::string_view login);
 // The slice that an event's `source` ("/billing") names, or nullptr.
 const slice* find_slice_by_source(const std::string& source);
 
-// For amqp::consumer: an event must name its login, and a daemon's login publishes in that daemon's name only.
+// For amqp::consumer: an event must name its login, and a daemon's login publishes in that daemon's name only. Returns
+// why the event is refused, or "" if it is accepted.
 std::string validate_sender(const std::string& login, const std::string& source);
 
 } // namespace coursegate::slices

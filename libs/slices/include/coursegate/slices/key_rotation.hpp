@@ -1,5 +1,5 @@
-// Key rotation for encrypted columns in all tables of a slice: the `encrypted_columns` of its slice.json, and the built-in tables.
-// Values encrypted with an older key of SECRET_KEY are re-encrypted, so that the key can be removed.
+// Key rotation for encrypted columns in all tables of a slice: the `encrypted_columns` of its slice.json, and the
+// built-in tables. Values encrypted with an older key of SECRET_KEY are re-encrypted, so that the key can be removed.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"

@@ -7,7 +7,8 @@
 
 namespace coursegate::slices {
 
-// One member of `problem_kinds`. Texts are translatable texts; a list has one text, or the singular and the plural.
+// One member of `problem_kinds`. Texts are translatable texts; a list has one text, or the singular and the plural. The
+// names in braces are the placeholders that a text may use.
 struct fault_kind
 {
     std::string name;
@@ -16,7 +17,7 @@ struct fault_kind
     std::string says_of_student; // in place of `says` where one student is concerned; {student}; may be empty
     std::vector<std::string> extent; // how many are concerned; {n}; may be empty
     std::string advice;              // what the reader does about it
-    std::string page;                // of the site; {course}, {detail}
+    std::string page;                // a path on the site; {course}, {detail}
     std::string link;                // the label of the link to `page`
     std::string runbook;             // the anchor in docs/operations/runbook.md; only for operators
     std::string command;             // the command that fixes it; empty: use `page`

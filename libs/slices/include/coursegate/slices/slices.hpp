@@ -1,6 +1,6 @@
 // What every service declares of itself, collected at build time from services/*/slice.json and
-// services/*/{migrations,sql}/**.sql: schemas, role, views it reads, events it publishes, queues it consumes, pages and API
-// that people reach through web-gateway.
+// services/*/{migrations,sql}/**.sql: schemas, role, views it reads, events it publishes, queues it consumes, pages and
+// API that people reach through web-gateway.
 // `coursegate-ctl migrate`, the daemons and the tests read the same declaration, so a new daemon adds a
 // folder and touches nothing.
 #pragma once
@@ -42,11 +42,12 @@ struct slice
     std::vector<std::string> disposable;  // its own tables whose rows may be dropped with the module
     std::vector<std::string> in_use;      // its own views whose rows, like its data, forbid disabling it
     std::vector<std::string> publishes;   // routing keys: "lesson_passed.v1"
-    std::vector<std::string> works;  // events that are work for this slice alone; no other slice may listen
+    std::vector<std::string>
+        work_items;                  // events that are work for this slice alone; no other slice may listen
     std::vector<amqp::queue> queues; // with the binding "*" already expanded: see all()
     std::vector<route> routes;       // the routes it serves behind web-gateway
     std::vector<navigation_entry> navigation;
-    std::vector<api_scope> scopes; // that a key to the JSON API may have for them
+    std::vector<api_scope> scopes; // the API key scopes that its routes may require
     std::vector<extension_point> extension_points;
     std::vector<extension> extensions;
     std::vector<fault_kind> problem_kinds;
@@ -79,16 +80,23 @@ struct slice
 // queue with the binding "*" gets every event of every slice except the slices' `work_items`. Throws
 // std::logic_error naming the file and the member that is wrong.
 const std::vector<slice>& all();
-// The slice as enabled() has it; a disabled module as all() has it. Throws std::logic_error on an unknown name.
+// The slice as enabled_slices() has it; a disabled module as all() has it. Throws std::logic_error on an unknown name.
 const slice& find(const std::string& service);
 
 // The queues of one service, or of all that are enabled.
 amqp::topology topology_of(const slice& declared);
 amqp::topology full_topology();
 
-// The versioned migrations of the enabled slices, and then the repeatable ones. In both groups the core comes first, and
-// a module follows those that it requires. A slice's own files follow its extension points and the built-in files.
+// The versioned migrations of the enabled slices, and then the repeatable ones. In both groups the core comes first,
+// and a module follows those that it requires. A slice's own files follow its extension points and the built-in files.
 std::vector<db::migration> migrations();
+
+struct role_setting
+{
+    std::string service;
+    std::string role;
+    std::string password; // empty: the role keeps its current password
+};
 
 // Creates or alters the login roles and grants each exactly what its slice declares: CONNECT, its own
 // schemas' tables (rows only: the tables belong to the migrating owner), sequences and functions, SELECT on the
@@ -97,12 +105,6 @@ std::vector<db::migration> migrations();
 // and left out. Throws std::runtime_error for a role that is superuser or otherwise powerful, or that is the
 // owner's own. A role that the owner may not alter keeps its password and settings, and objects of other owners
 // keep their privileges.
-struct role_setting
-{
-    std::string service;
-    std::string role;
-    std::string password; // empty: the role keeps its current password
-};
 void apply_roles(db::session& owner, const std::vector<role_setting>& roles);
 
 } // namespace coursegate::slices

@@ -1,12 +1,13 @@
-// Stepik may refuse a gradebook with a 200 that shows less, instead of a 403. Nobody has recorded which it does, so
-// stepik-sync and the probe both judge a short gradebook here.
+// Stepik may refuse a gradebook with a 200 that shows less, instead of a 403. We have not observed which of the two it
+// does, so stepik-sync and the probe both use these rules to recognise a suspiciously short gradebook.
 #pragma once
 
 #include <optional>
 
 namespace coursegate::stepik {
 
-// `students`: the rows of a complete gradebook, without staff. `learners`: the course's own count, which may include staff.
+// `students`: the rows of a complete gradebook, without staff. `learners`: the course's own count, which may include
+// staff.
 constexpr bool lists_too_few(int students, std::optional<int> learners)
 {
     return students == 0 || 2 * students < learners.value_or(0);

@@ -32,7 +32,7 @@ struct step_result
     std::int64_t lesson_id = 0;
     std::int64_t step_id = 0; // 0 when the entry could not be read: it counts as not passed
     bool is_passed = false;   // never derived from the score: reviewed steps are passed with 0.0
-    // Only the gradebook tells these two.
+    // These two are known only in a course with a gradebook.
     bool is_in_review = false; // sent for review, and not all reviews have arrived
     int submissions = 0;
 };

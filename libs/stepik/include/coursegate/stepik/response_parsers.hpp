@@ -1,5 +1,5 @@
-// Parsers for Stepik's responses. simdjson stays in response_parsers.cpp: a response of the gradebook is 1.2 MB and most of
-// it is skipped. Unknown fields, null, int for float and float for int are all fine.
+// Parsers for Stepik's responses. simdjson stays in response_parsers.cpp: a response of the gradebook is 1.2 MB and
+// most of it is skipped. Unknown fields, null, int for float and float for int are all fine.
 //
 // Errors: stepik_errc::bad_response (not JSON, cut, or not the list that was asked for).
 #pragma once

@@ -80,7 +80,8 @@ public:
         std::chrono::milliseconds deadline{30'000};        // one try; a page is 1.2 MB and may be slow
         std::size_t max_response_bytes = 16 * 1024 * 1024; // more than ten times a page
         int max_attempts = 3;                              // of one call
-        // With the log, which keeps them until the process ends. False for keys that somebody has merely typed.
+        // Whether to register secrets for redaction in the log, which keeps them until the process ends. False for keys
+        // that were typed into a form and not saved.
         bool registers_secrets = true;
     };
 
@@ -134,11 +135,11 @@ public:
     async::task<base::result<objects<step_source_response>>> fetch_step_sources(
         const application& app, std::vector<std::int64_t> ids);
 
-    // A page of everybody's correct submissions of a step, the newest first. Whether the owner of a free course may read them
-    // is unproved. Both calls are tried once, at sweep priority.
+    // A page of everybody's correct submissions of a step, the newest first. We have not verified that the owner of a
+    // free course may read them. This call and the next are tried once, at sweep priority.
     async::task<base::result<list_response<submission>>> fetch_submissions(
         const application& app, std::int64_t step_id, int page);
-    // Only an attempt names the student. At most one page of ids.
+    // A submission does not name its student, but its attempt does. At most one page of ids.
     async::task<base::result<list_response<submission_attempt>>> fetch_attempts(
         const application& app, std::vector<std::int64_t> ids);
 
@@ -153,7 +154,7 @@ public:
     async::task<base::result<list_response<step_progress>>> fetch_progresses(
         const student_access& student, std::vector<std::int64_t> step_ids, call_priority priority);
 
-    // Stepik may answer a dead token as it answers a guest, who has another ID.
+    // Whether the token still belongs to `user`. Stepik may treat a revoked token as a guest's, instead of refusing it.
     async::task<base::result<bool>> is_token_of(
         const student_access& student, std::int64_t user, call_priority priority);
 

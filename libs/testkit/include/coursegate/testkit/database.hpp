@@ -30,7 +30,7 @@ public:
         reuse(const reuse&) = delete;
     };
 
-    // `migrated`: with the schemas and the roles of slices::enabled() (password "test"); false: empty.
+    // `migrated`: with the schemas and the roles of slices::enabled_slices() (password "test"); false: empty.
     explicit database(bool migrated = true);
     explicit database(const test_schema& schema);
     ~database();

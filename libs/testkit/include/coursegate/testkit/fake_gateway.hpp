@@ -103,8 +103,8 @@ private:
     http::client web_;
 };
 
-// Makes an account that is in the team of a course, and returns it as web-gateway would sign it. `permissions`:
-// names of slices::right.
+// Makes an account that is in the team of a course, and returns it as web-gateway would sign it. `rights`: names of
+// slices::right.
 template <class Database>
 site::visitor team_member(Database& db, std::int64_t course_id, const std::vector<std::string>& rights)
 {

@@ -55,8 +55,9 @@ public:
     // never "today".
     localizer with_full_dates() const;
 
-    // An event or a deadline: "today at 19:00 (Moscow, UTC+3)". It is the venue's time for an in-person event. Otherwise
-    // it is the reader's time, or the organizer's when the reader's zone is unknown, which is stored as "UTC".
+    // An event or a deadline: "today at 19:00 (Moscow, UTC+3)". It is the venue's time for an in-person event.
+    // Otherwise it is the reader's time, or the organizer's when the reader's zone is unknown, which is stored as
+    // "UTC".
     std::string format_event_time(base::time_point moment, const event_zone& event_time_zone = {}) const;
     // A row of a log, in the reader's zone: "5 January at 14:03", "today at 14:03". The current year is left out.
     std::string format_time(base::time_point moment) const;

@@ -28,7 +28,8 @@ struct steps_to_read
 std::optional<steps_to_read> find_steps_to_read(
     db::transaction& tx, std::int64_t course_id, const base::uuid& request_id);
 
-// Replaces the course's sync, unless this request or a later one was answered. `blocks` are by step.
+// Replaces the course's stored steps, unless this request or a later one was answered. `blocks` has each step's source
+// by its id, and "" for a step that Stepik did not return.
 void save_step_sources(db::transaction& tx, std::int64_t course_id, const base::uuid& request_id,
     step_reading_outcome outcome, const std::map<std::int64_t, std::string>& blocks);
 

@@ -1,4 +1,4 @@
-// Buying in the chat. Telegram allows nothing but its Stars there.
+// Buying in the chat, where Telegram allows payment only in Stars.
 #include "clients/gateway_client.hpp"
 #include "domain/callback_data.hpp"
 #include "handlers/conversation/formatting.hpp"
@@ -41,7 +41,7 @@ message invoice_message(
 {
     message out;
     out.html = (stars == 0 ? "✅ " : "⭐ ") + bold_title_html(product.value("title", "")) + "\n";
-    // The lesson's card may be weeks old. The order keeps its unlock mode, so this sentence holds.
+    // The lesson's card may be weeks old, so repeat how the product unlocks. The order fixes that mode.
     if (const auto unlock_description = product.value("unlock_description", ""); !unlock_description.empty())
         out.html += escape_html(unlock_description) + "\n";
     if (stars == 0) {
@@ -121,7 +121,7 @@ async::task<void> add_buy_with_stars_button(
     const auto stars = std::to_string(offer->stars);
     const auto label =
         buy_label(update, offer->stars, offer->can_renew) + format_seats_left(update, offer->seats_left);
-    // Has the waiting list.
+    // A sold-out product opens its page, which has the waiting list.
     const bool opens_page = is_unlinked || (offer->seats_left == 0 && ctx.has_mini_app);
     const auto data =
         "buy_" + encode_short_uuid(offer->product_id) + "_" + stars + "_" + offer->terms_version;

@@ -173,7 +173,8 @@ async::task<events::verdict> on_stars_refund_requested::operator()(
     co_return events::verdict::ack();
 }
 
-// A rejection is final: the subscription has ended already, or cannot be ended by us. billing refunds any further charge.
+// A rejection is final: the subscription has ended already, or cannot be ended by us. billing refunds any further
+// charge.
 async::task<events::verdict> on_stars_cancellation_requested::operator()(
     const events::stars_cancellation_requested& event, events::message_context&) const
 {

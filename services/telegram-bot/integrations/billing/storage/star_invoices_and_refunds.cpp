@@ -16,6 +16,7 @@ constexpr db::statement select_payable{"telegram.select_payable", R"(
     left join billing.v_payable_orders o on o.payment_id = q.payment_id
     left join accounts.v_students buyer on buyer.user_id = o.user_id)"};
 
+// An offer covers a module, a lesson or, if it names neither, the whole course.
 constexpr db::statement select_offer{"telegram.select_offer", R"(
     select * from (select product_id, stars, can_renew, terms_version,
         (select seats_left from billing.v_seats_left l where l.product_id = o.product_id)
@@ -26,14 +27,14 @@ constexpr db::statement select_invoice{
     "telegram.select_invoice", "select from star_invoices where payment_id = $1"};
 constexpr db::statement insert_invoice{"telegram.insert_invoice",
     "insert into star_invoices (payment_id, link, refusal) values ($1, $2, $3) on conflict do nothing"};
-constexpr db::statement insert_cursor{"telegram.insert_cursor",
+constexpr db::statement start_payments_cursor{"telegram.start_payments_cursor",
     "update bots set star_transactions_offset = 0 where name = $1 and star_transactions_offset is null"};
 
 constexpr db::statement select_refundable{"telegram.select_refundable", R"(
     select bot, telegram_id, requested_by, returned_at is not null as is_returned,
       renewal_stopped_at is not null as is_renewal_stopped
     from star_payments where charge_id = $1)"};
-constexpr db::statement update_refused{"telegram.update_refused", R"(
+constexpr db::statement update_refund_refused{"telegram.update_refund_refused", R"(
     update star_payments set requested_by = $2, refusal = $3 where charge_id = $1 and returned_at is null
     returning payment_id)"};
 constexpr db::statement update_renewal_stopped{"telegram.update_renewal_stopped",
@@ -41,9 +42,9 @@ constexpr db::statement update_renewal_stopped{"telegram.update_renewal_stopped"
 
 constexpr db::statement update_read_at{
     "telegram.update_read_at", "update bots set star_transactions_read_at = $2 where name = $1"};
-constexpr db::statement select_cursor{
-    "telegram.select_cursor", "select star_transactions_offset from bots where name = $1"};
-constexpr db::statement update_cursor{"telegram.update_cursor",
+constexpr db::statement select_payments_cursor{
+    "telegram.select_payments_cursor", "select star_transactions_offset from bots where name = $1"};
+constexpr db::statement update_payments_cursor{"telegram.update_payments_cursor",
     "update bots set star_transactions_offset = $3 where name = $1 and star_transactions_offset = $2"};
 
 } // namespace
@@ -74,7 +75,7 @@ void add_invoice(db::transaction& tx, const star_invoice& invoice)
 {
     if (tx.exec(insert_invoice, invoice.payment_id, invoice.link, invoice.refusal).affected_rows() == 0)
         return;
-    tx.exec(insert_cursor, invoice.bot);
+    tx.exec(start_payments_cursor, invoice.bot);
     outbox::add(tx, "telegram-bot", events::stars_request_completed{invoice.payment_id});
 }
 
@@ -91,7 +92,7 @@ std::optional<refundable_payment> find_refundable_payment(db::transaction& tx, c
 void record_refund_rejected(db::transaction& tx, const std::string& charge_id, const base::uuid& request_id,
     const std::string& refusal)
 {
-    for (const auto& r : tx.exec(update_refused, charge_id, request_id, refusal))
+    for (const auto& r : tx.exec(update_refund_refused, charge_id, request_id, refusal))
         outbox::add(
             tx, "telegram-bot", events::stars_request_completed{db::get<base::uuid>(r, "payment_id")});
 }
@@ -108,13 +109,13 @@ void record_payments_read(db::transaction& tx, const std::string& bot, base::tim
 
 std::optional<int> load_payments_cursor(db::transaction& tx, const std::string& bot)
 {
-    const auto rows = tx.exec(select_cursor, bot);
+    const auto rows = tx.exec(select_payments_cursor, bot);
     return rows.empty() ? std::nullopt : db::get_optional<int>(rows[0], "star_transactions_offset");
 }
 
 bool advance_payments_cursor(db::transaction& tx, const std::string& bot, int from, int to)
 {
-    return tx.exec(update_cursor, bot, from, to).affected_rows() > 0;
+    return tx.exec(update_payments_cursor, bot, from, to).affected_rows() > 0;
 }
 
 } // namespace coursegate::telegram_bot

@@ -64,7 +64,7 @@ struct refundable_payment
 {
     std::string bot;
     std::int64_t telegram_id = 0;
-    std::optional<base::uuid> answered_request{}; // the last one
+    std::optional<base::uuid> answered_request{}; // the last refund request that was refused
     bool is_returned = false;
     bool is_renewal_stopped = false;
 };
@@ -79,7 +79,7 @@ std::optional<int> load_payments_cursor(db::transaction& tx, const std::string& 
 // Advances the cursor. False: another instance has advanced it meanwhile, so the caller must not store what
 // it read.
 bool advance_payments_cursor(db::transaction& tx, const std::string& bot, int from, int to);
-// The list has no transaction that is older than `read_at` and that we have not stored.
+// Records that every transaction older than `read_at` has been stored.
 void record_payments_read(db::transaction& tx, const std::string& bot, base::time_point read_at);
 
 } // namespace coursegate::telegram_bot

@@ -56,7 +56,7 @@ struct post_preview
     }
 };
 
-// A null `body` reads.
+// A GET if `body` is null, and otherwise an idempotent POST.
 async::task<gateway_response> call_post_api(
     bot_context& ctx, const update_context& update, std::string path, nlohmann::json body)
 {
@@ -130,15 +130,15 @@ message approval_prompt(const bot_context& ctx, const update_context& update, co
         translate_html(tr, msg("Channels: {channels}"), {{"channels", channels.empty() ? "—" : channels}});
     if (texts.size() > 1)
         text += "\n" + translate_html(tr, msg("Each channel gets one of the two variants."));
-    bool has_errors = texts.empty() || channels.empty(), has_marks = false;
+    bool has_errors = texts.empty() || channels.empty(), has_warnings = false;
     for (int ordinal = 0; const auto& variant : texts) {
         const auto number_prefix = texts.size() > 1 ? "(" + std::to_string(++ordinal) + ") " : std::string();
         for (const auto& error : variant.at("errors"))
             findings += "\n⛔ " + number_prefix + escape_truncated(error.get<std::string>(), 300);
-        for (const auto& mark : variant.at("warnings"))
-            findings += "\n⚠️ " + number_prefix + escape_truncated(mark.get<std::string>(), 300);
+        for (const auto& warning : variant.at("warnings"))
+            findings += "\n⚠️ " + number_prefix + escape_truncated(warning.get<std::string>(), 300);
         has_errors = has_errors || !variant.at("errors").empty();
-        has_marks = has_marks || !variant.at("warnings").empty();
+        has_warnings = has_warnings || !variant.at("warnings").empty();
     }
     if (texts.empty())
         text = translate_html(tr, msg("The promoted item has ended or is no longer on sale."));
@@ -152,7 +152,7 @@ message approval_prompt(const bot_context& ctx, const update_context& update, co
     // Warnings that do not fit into the message cannot be confirmed here.
     if (!has_errors && count_characters(out.html) <= max_message_length)
         choice.insert(choice.begin(),
-            callback_button("✅ " + tr.text(has_marks ? msg("Confirm and approve") : msg("Approve")),
+            callback_button("✅ " + tr.text(has_warnings ? msg("Confirm and approve") : msg("Approve")),
                 preview.button_data("postyes")));
     out.rows.insert(out.rows.begin(), std::move(choice));
     return out;
@@ -182,7 +182,7 @@ response partly_published_reply(
     return response::edit_or_send(update, post_status_message(ctx, update, preview, text));
 }
 
-// Nothing has been decided by this press.
+// The reply to an outdated button: nothing is decided, and the current state is shown.
 response post_changed_reply(const bot_context& ctx, const update_context& update, const post_preview& preview)
 {
     if (!preview.awaits_approval())
@@ -194,7 +194,7 @@ response post_changed_reply(const bot_context& ctx, const update_context& update
     return out;
 }
 
-// The post's id, if the fact is publisher's "post_waits/<id>/…".
+// The post's id, if the key is publisher's "post_waits/<id>/…".
 std::optional<base::uuid> parse_pending_post_id(std::string_view deduplication_key)
 {
     constexpr std::string_view prefix = "post_waits/";
@@ -291,8 +291,8 @@ async::task<response> handle_post_decision(
     const auto path = is_approval ? "/v1/posts/" + id + "/approve" : "/v1/posts/" + id + "/cancel";
     const auto api_response = co_await call_post_api(ctx, update, path, body);
     if (api_response.error_code() == "outdated") {
-        const auto now = co_await fetch_post_preview(ctx, update, args);
-        co_return post_changed_reply(ctx, update, now);
+        const auto latest = co_await fetch_post_preview(ctx, update, args);
+        co_return post_changed_reply(ctx, update, latest);
     }
     const auto sentence =
         !api_response.is_ok()

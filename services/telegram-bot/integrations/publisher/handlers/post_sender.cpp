@@ -13,7 +13,8 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-// A call begins within the first and ends within the second time, well before its claim expires.
+// A call starts at most max_post_call_delay after its claim and lasts at most post_call_deadline, so it ends well
+// before the claim expires.
 constexpr std::chrono::seconds max_post_call_delay{5}, post_call_deadline{10};
 static_assert(max_post_call_delay + post_call_deadline < send_claim_duration);
 
@@ -42,7 +43,8 @@ post_call_result parse_post_response(const post_call& call, const base::result<t
         return {later, text, 0, api_result->retry_after.count()};
     if (api_result->is_token_rejected())
         return {later, text};
-    if (api_result->status >= 500) // a search costs little, so no failure of the server counts as "not sent"
+    // After a 5xx a new post may have been sent, so the chat is searched for it.
+    if (api_result->status >= 500)
         return {call.method == post_method::sendMessage ? unknown : later, text};
     const bool is_absent =
         (contains("message to ") && contains(" not found")) || contains("MESSAGE_ID_INVALID");
@@ -82,7 +84,7 @@ void post_sender::subscribe(events::subscriptions& subscriptions)
 async::task<void> post_sender::stop()
 {
     co_await loop_.stop();
-    co_await calls_.close(false);
+    co_await calls_.close(/*cancel=*/false);
 }
 
 async::task<std::chrono::microseconds> post_sender::process_due_calls()
@@ -112,8 +114,8 @@ async::task<void> post_sender::execute_post_call(
         const auto api_result =
             co_await telegram_.call(call.bot, method, call.parameters, post_call_deadline);
         call_result = parse_post_response(call, api_result);
-        if (api_result && api_result->ok && call.method == post_method::forwardMessage)
-        { // a crash here leaves the silent copy
+        if (api_result && api_result->ok && call.method == post_method::forwardMessage) {
+            // The search has forwarded a copy to the person who added the bot. Delete it; a crash leaves it there.
             nlohmann::json copy;
             copy["chat_id"] = nlohmann::json::parse(call.parameters)["chat_id"];
             copy["message_id"] = api_result->message_id;

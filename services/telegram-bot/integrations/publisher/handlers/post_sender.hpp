@@ -1,4 +1,4 @@
-// Makes the calls of the ledger of posts (storage/channel_posts.hpp, which also describes crashes).
+// Sends, edits and deletes posts in channels. storage/channel_posts.hpp has the queue, and describes crashes.
 #pragma once
 
 #include "clients/telegram_client.hpp"
@@ -27,7 +27,7 @@ public:
 
     std::string_view name() const override { return "posts"; }
     async::task<void> start() override { return loop_.start(); }
-    async::task<void> stop() override; // lets calls that have begun end
+    async::task<void> stop() override; // waits for the calls in flight
     async::health check() const override { return loop_.check(); }
 
 private:

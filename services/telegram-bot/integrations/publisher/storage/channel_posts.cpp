@@ -15,7 +15,7 @@ BOOST_DESCRIBE_STRUCT(post_call, (), (placement_id, call_number, bot, method, pa
 namespace {
 
 // A call in flight keeps its claim; handling its response picks up the newer revision.
-constexpr db::statement upsert_wanted_post{"telegram.upsert_wanted_post", R"(
+constexpr db::statement upsert_requested_post{"telegram.upsert_requested_post", R"(
     insert into channel_posts as p (placement_id, channel_id, revision, attempt, body, link, not_after, is_withdrawn,
       bot, state, reason, due_at)
     select $1, $2, $3, $4, $5::jsonb, $6, $7, $8, coalesce(c.bot, ''),
@@ -85,7 +85,7 @@ void publish_outcome_if_final(db::transaction& tx, const base::uuid& placement_i
 
 void save_post_request(db::transaction& tx, const events::post_requested& event)
 {
-    const auto stored = tx.exec(upsert_wanted_post, event.placement_id, event.channel_id, event.revision,
+    const auto stored = tx.exec(upsert_requested_post, event.placement_id, event.channel_id, event.revision,
         event.attempt, post_body_json(event), event.button_text ? event.button_url : std::string(),
         event.not_after, event.is_withdrawn);
     if (stored.affected_rows() == 0)

@@ -26,7 +26,7 @@ inline const std::string posts_topic = "telegram.posts"; // for transaction::wak
 // Changes nothing unless the revision is higher than the stored one.
 void save_post_request(db::transaction& tx, const events::post_requested& event);
 
-// Spelled as at Telegram. forwardMessage searches the chat for a post whose response was lost.
+// The Bot API methods. forwardMessage is used to search the chat for a post whose response was lost.
 BOOST_DEFINE_ENUM_CLASS(post_method, sendMessage, forwardMessage, editMessageText, deleteMessage)
 
 struct post_call

@@ -24,10 +24,10 @@ BOOST_DESCRIBE_STRUCT(pending_post, (), (post_id, title, send_at))
 inline std::vector<pending_post> list_pending_posts(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses)
 {
-    static constexpr db::statement select{"telegram.select", R"(
+    static constexpr db::statement select_pending_posts{"telegram.select_pending_posts", R"(
         select post_id, title, send_at from posts.v_waiting_posts where $1::bigint[] is null or course_id = any($1)
         order by send_at, post_id limit 1000)"};
-    return db::read_all<pending_post>(tx.exec(select, courses));
+    return db::read_all<pending_post>(tx.exec(select_pending_posts, courses));
 }
 
 } // namespace coursegate::telegram_bot

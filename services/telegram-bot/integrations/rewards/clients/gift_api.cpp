@@ -99,7 +99,7 @@ async::task<fetch_result<std::int64_t>> resolve_channel_id(
     const auto chat_id =
         co_await fetch_from_telegram<std::int64_t>(telegram, bot, "getChat", parameters, parse);
     if (chat_id && *chat_id >= 0)
-        co_return fetch_error{"chat is not a channel", pause_after_failure, true};
+        co_return fetch_error{"chat is not a channel", pause_after_failure, /*is_refused=*/true};
     co_return chat_id;
 }
 

@@ -30,7 +30,8 @@ async::task<fetch_result<std::int64_t>> resolve_channel_id(
 async::task<fetch_result<std::string>> fetch_file_path(
     telegram_client& telegram, std::string bot, std::string file_id);
 
-// Pays. Telegram has no idempotency key for it, so a repetition pays again. `chat_id` < 0 is a channel.
+// Spends Stars. Telegram has no idempotency key for this call, so a retry pays again. A negative `chat_id` is a
+// channel.
 async::task<gift_outcome> send_gift(
     telegram_client& telegram, std::string bot, std::int64_t chat_id, std::string gift_id, std::string text);
 gift_outcome parse_gift_outcome(const base::result<telegram_response>& api_result);

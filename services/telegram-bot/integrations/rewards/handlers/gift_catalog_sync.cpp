@@ -14,7 +14,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-constexpr std::chrono::seconds sticker_time_budget{10}; // in one reading; the rest follows with the next
+constexpr std::chrono::seconds sticker_time_budget{10}; // per sync; the rest waits for the next
 
 struct sticker_download
 {
@@ -23,7 +23,7 @@ struct sticker_download
     std::string file_id;
 };
 
-// False: Telegram or the network failed, and the sticker is tried again with the next reading.
+// False: Telegram or the network failed, and the sticker is tried again with the next sync.
 async::task<bool> fetch_sticker(
     bot_context& ctx, telegram_client& telegram, std::string bot, sticker_download download)
 {
@@ -58,10 +58,10 @@ async::task<void> fetch_stickers(
         downloads.push_back({g.id, sticker_kind::animation, g.animation_file});
     const auto stored_stickers =
         co_await ctx.db.read_once([](db::transaction& tx) { return known_stickers(tx); });
-    const auto end = std::chrono::steady_clock::now() + sticker_time_budget;
+    const auto deadline = std::chrono::steady_clock::now() + sticker_time_budget;
     for (const auto& download : downloads) {
         if (download.file_id.empty() || stored_stickers.contains({download.gift_id, download.kind}) ||
-            std::chrono::steady_clock::now() > end)
+            std::chrono::steady_clock::now() > deadline)
             continue;
         const bool is_decided = co_await fetch_sticker(ctx, telegram, bot, download);
         if (!is_decided)

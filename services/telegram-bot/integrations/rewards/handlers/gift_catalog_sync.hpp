@@ -1,5 +1,5 @@
-// Reads the gifts that each bot can buy, their stickers, and the bot's balance. Every call only reads, so a
-// crash costs one reading.
+// Syncs the gifts that each bot can buy, their stickers, and the bot's balance. It changes nothing at Telegram, so a
+// crash only delays the sync.
 #pragma once
 
 #include "clients/telegram_client.hpp"

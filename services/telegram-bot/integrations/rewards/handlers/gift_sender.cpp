@@ -41,7 +41,7 @@ std::vector<std::string> bot_names(const bot_context& ctx)
     return out;
 }
 
-// Reads the bot's transactions to their end and settles calls by them. Returns why it could not.
+// Reads the bot's new transactions and settles the calls that they belong to. Returns the error, if any.
 async::task<std::optional<fetch_error>> reconcile_gifts(const gift_context& ctx, std::string bot)
 {
     const auto open_cursor = [&](db::transaction& tx) {
@@ -140,7 +140,7 @@ async::task<bool> send_next_gift(const gift_context& ctx, std::vector<std::strin
         outcome = std::get<gift_outcome>(prepared);
         const bool is_held_back = co_await pool.transact(
             [&](db::transaction& tx) { return defer_or_reject_gift(tx, gift->purchase_id, outcome); });
-        if (!is_held_back) // another instance was first, and may have bought the last unit
+        if (!is_held_back) // another instance has handled this gift
             co_return true;
     }
     if (outcome.status != gift_outcome::kind::done)
@@ -169,7 +169,7 @@ async::task<void> process_pending_gifts(const gift_context& ctx)
 {
     static auto& unknown =
         metrics::get_gauge("coursegate_gifts_unknown", "Gifts with unknown payment status");
-    const auto end = std::chrono::steady_clock::now() + gift_time_budget;
+    const auto deadline = std::chrono::steady_clock::now() + gift_time_budget;
     const auto count = co_await ctx.bot_ctx.db.transact(
         [](db::transaction& tx) { return expire_gift_calls(tx, max_gift_call_duration); });
     unknown.set(static_cast<double>(count));
@@ -178,7 +178,7 @@ async::task<void> process_pending_gifts(const gift_context& ctx)
     bool has_more = true;
     while (has_more) {
         has_more = co_await send_next_gift(ctx, bots);
-        has_more = has_more && std::chrono::steady_clock::now() < end;
+        has_more = has_more && std::chrono::steady_clock::now() < deadline;
     }
 }
 

@@ -11,7 +11,7 @@ BOOST_DESCRIBE_STRUCT(gift_cursor, (), (bot_id, transactions_offset))
 
 namespace {
 
-constexpr db::statement insert_wanted_gift{"telegram.insert_wanted_gift", R"(
+constexpr db::statement insert_requested_gift{"telegram.insert_requested_gift", R"(
     insert into gift_calls (purchase_id, bot, user_id, channel, gift_id, stars, message)
     values ($1, $2, case when $4::text is null then $3::uuid end, $4, $5, $6, $7) on conflict do nothing)"};
 
@@ -29,12 +29,12 @@ constexpr db::statement select_next_gift{"telegram.select_next_gift", R"(
 constexpr db::statement lock_gift_cursor{
     "telegram.lock_gift_cursor", "select bot_id from gift_cursors where bot_id = $1 for update"};
 
-// An hour less than the day of rewards, which counts from the plan and not from the call.
+// 23 hours and not 24: rewards counts its day from when it planned a gift, which is a little before the call.
 constexpr db::statement select_gift_stars{"telegram.select_gift_stars", R"(
     select coalesce(sum(stars), 0)::bigint as stars from gift_calls
     where bot = $1 and requested_at > now() - interval '23 hours' and state in ('requested', 'unknown', 'done'))"};
 
-constexpr db::statement update_gift_asked{"telegram.update_gift_asked", R"(
+constexpr db::statement update_gift_requested{"telegram.update_gift_requested", R"(
     update gift_calls c set state = 'requested', requested_at = clock_timestamp(), bot_id = $2, chat_id = $3, detail = ''
     where purchase_id = $1 and state = 'waiting' and not exists (
       select from gift_calls o where o.bot = c.bot and o.settled_at is null and (o.state = 'requested'
@@ -75,19 +75,20 @@ constexpr db::statement update_gift_cursor{"telegram.update_gift_cursor",
     "update gift_cursors set transactions_offset = transactions_offset + $3 where bot_id = $1 and transactions_offset = $2"};
 
 // The amount is not compared: Telegram charges its current price, also if that changed a moment before the call.
-constexpr db::statement update_gift_claimed{"telegram.update_gift_claimed", R"(
+constexpr db::statement match_gift_transaction{"telegram.match_gift_transaction", R"(
     update gift_calls c set state = 'done', reason = '', detail = '', message = '', transaction_id = $2, stars = $5,
       chat_id = null, settled_at = case was.state when 'done' then c.settled_at else now() end
     from (select purchase_id, state, stars from gift_calls where bot_id = $1 and chat_id = $3 and gift_id = $4
       order by state = 'not_completed', requested_at limit 1 for update) was
     where c.purchase_id = was.purchase_id
       and not exists (select from gift_calls where bot_id = $1 and transaction_id = $2)
-    returning c.purchase_id, (was.state, was.stars) <> (c.state, c.stars) as is_news)"};
+    returning c.purchase_id, (was.state, was.stars) <> (c.state, c.stars) as has_changed)"};
 
-constexpr db::statement insert_stray_gift{"telegram.insert_stray_gift", R"(
+constexpr db::statement insert_unmatched_gift{"telegram.insert_unmatched_gift", R"(
     insert into unmatched_gifts (bot_id, transaction_id, chat_id, gift_id, stars) select $1, $2, $3, $4, $5
     where not exists (select from gift_calls where bot_id = $1 and transaction_id = $2) on conflict do nothing)"};
 
+// If an unmatched transaction shows that the receiver already got this gift, it settles the call without paying again.
 constexpr db::statement update_gift_paid_before{"telegram.update_gift_paid_before", R"(
     with stray as (
       delete from unmatched_gifts where bot_id = $2 and transaction_id = (
@@ -101,7 +102,8 @@ constexpr db::statement update_gift_paid_before{"telegram.update_gift_paid_befor
 constexpr db::statement delete_unmatched_gifts{"telegram.delete_unmatched_gifts",
     "delete from unmatched_gifts where found_at < now() - interval '30 days'"};
 
-// Telegram's inner payment form can be paid for ten minutes.
+// sendGift pays through an internal payment form, which is valid for ten minutes. So after 15 minutes a call without a
+// transaction was not paid.
 constexpr db::statement update_gifts_absent{"telegram.update_gifts_absent", R"(
     update gift_calls set state = 'not_completed', settled_at = now()
     where state = 'unknown' and bot_id = $1
@@ -123,14 +125,14 @@ void publish_gift_outcomes(db::transaction& tx, const pqxx::result& changed_rows
 // Column: telegram.gift_calls.state.
 BOOST_DEFINE_ENUM_CLASS(gift_call_state, waiting, requested, unknown, done, refused, not_completed)
 
-// False: the call is in none of the states `after`.
-bool store_gift_outcome(db::transaction& tx, const base::uuid& id, const std::vector<gift_call_state>& after,
-    const gift_outcome& outcome)
+// False: the call is in none of the states `allowed_states`.
+bool store_gift_outcome(db::transaction& tx, const base::uuid& id,
+    const std::vector<gift_call_state>& allowed_states, const gift_outcome& outcome)
 {
     auto detail = outcome.detail;
     std::erase(detail, '\0');
     std::vector<std::string> expected;
-    for (const auto state : after)
+    for (const auto state : allowed_states)
         expected.emplace_back(base::name_of(state));
     pqxx::result changed_rows;
     switch (outcome.status) {
@@ -159,7 +161,7 @@ const db::due_condition gift_is_unsettled{std::chrono::seconds(5), R"(
 
 void enqueue_gift(db::transaction& tx, const events::gift_requested& event)
 {
-    tx.exec(insert_wanted_gift, event.purchase_id, event.bot, event.user_id, event.channel, event.gift_id,
+    tx.exec(insert_requested_gift, event.purchase_id, event.bot, event.user_id, event.channel, event.gift_id,
         event.stars, event.text.value_or(""));
 }
 
@@ -183,7 +185,7 @@ bool begin_gift_call(db::transaction& tx, const pending_gift& gift, std::int64_t
             tx, gift.purchase_id, {gift_outcome::kind::refused, events::gift_reason::over_limit});
         return false;
     }
-    return tx.exec(update_gift_asked, gift.purchase_id, bot_id, chat_id).affected_rows() > 0;
+    return tx.exec(update_gift_requested, gift.purchase_id, bot_id, chat_id).affected_rows() > 0;
 }
 
 bool defer_or_reject_gift(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& outcome)
@@ -195,12 +197,12 @@ void record_gift_call_result(db::transaction& tx, const base::uuid& purchase_id,
 {
     // A stalled process may bring its response after the call has expired. A final response still counts, but the call
     // never waits again: rewards has been notified that it is unknown.
-    std::vector after{gift_call_state::requested};
+    std::vector allowed_states{gift_call_state::requested};
     if (outcome.status == gift_outcome::kind::done || outcome.status == gift_outcome::kind::refused)
-        after.push_back(gift_call_state::unknown);
+        allowed_states.push_back(gift_call_state::unknown);
     if (outcome.status == gift_outcome::kind::done)
-        after.push_back(gift_call_state::not_completed);
-    store_gift_outcome(tx, purchase_id, after, outcome);
+        allowed_states.push_back(gift_call_state::not_completed);
+    store_gift_outcome(tx, purchase_id, allowed_states, outcome);
 }
 
 std::int64_t expire_gift_calls(db::transaction& tx, std::chrono::seconds max_duration)
@@ -221,13 +223,13 @@ bool match_gift_transactions(
     if (tx.exec(update_gift_cursor, from.bot_id, from.transactions_offset, count).affected_rows() == 0)
         return false;
     for (const auto& payment : paid) {
-        const auto claimed = tx.exec(update_gift_claimed, from.bot_id, payment.transaction_id,
+        const auto matched = tx.exec(match_gift_transaction, from.bot_id, payment.transaction_id,
             payment.chat_id, payment.gift_id, payment.stars);
-        if (claimed.empty())
-            tx.exec(insert_stray_gift, from.bot_id, payment.transaction_id, payment.chat_id, payment.gift_id,
-                payment.stars);
-        else if (db::get<bool>(claimed[0], "is_news"))
-            publish_gift_outcomes(tx, claimed);
+        if (matched.empty())
+            tx.exec(insert_unmatched_gift, from.bot_id, payment.transaction_id, payment.chat_id,
+                payment.gift_id, payment.stars);
+        else if (db::get<bool>(matched[0], "has_changed"))
+            publish_gift_outcomes(tx, matched);
     }
     return true;
 }

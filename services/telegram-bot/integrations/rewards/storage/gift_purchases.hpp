@@ -29,13 +29,13 @@ struct pending_gift
     std::int64_t stars = 0;
     std::string message;
 };
-// The oldest gift of these bots that may be sent now: its bot neither calls nor pauses, and the same gift to the
-// same receiver is not unsettled.
+// The oldest gift of these bots that may be sent now: its bot has no call in flight and is not paused, and no earlier
+// call for the same gift and receiver has an unknown outcome.
 std::optional<pending_gift> next_pending_gift(db::transaction& tx, const std::vector<std::string>& bots);
 
-// Writes the intent. Only after true and the commit may the caller call sendGift, once. False: another call came
-// first, a transaction without a call shows that the receiver has this gift already (the gift is then done), or the
-// gift is rejected because the bot would spend more than `max_stars` in a day.
+// Records the intent to call sendGift. The caller may make that call, once, only if this returns true and has
+// committed. False: another call came first; an unmatched transaction shows that the receiver already has this gift,
+// which is then done; or the gift is rejected because the bot would spend more than `max_stars` in a day.
 bool begin_gift_call(db::transaction& tx, const pending_gift& gift, std::int64_t bot_id, std::int64_t chat_id,
     std::int64_t max_stars);
 
@@ -54,10 +54,10 @@ std::int64_t expire_gift_calls(db::transaction& tx, std::chrono::seconds max_dur
 struct gift_cursor
 {
     std::int64_t bot_id = 0;     // Telegram's
-    int transactions_offset = 0; // transactions
+    int transactions_offset = 0; // how many have been read
 };
-// Begins where the bot's payments were read, if there is none yet. `bot_id` is that of the caller's token. nullopt:
-// the bot's id has not been fetched yet, or the name is stored with another bot's id.
+// Returns the bot's cursor. A new cursor starts where the reading of payments stands. `bot_id` is that of the caller's
+// token. nullopt: the bot's id has not been fetched yet, or the name is stored with another bot's id.
 std::optional<gift_cursor> open_gift_cursor(db::transaction& tx, const std::string& bot, std::int64_t bot_id);
 // Moves the cursor by `count`, and gives each transaction to the oldest call that awaits one for this receiver
 // and gift; that call is done. False: another reader has moved the cursor, and nothing is stored.

@@ -21,7 +21,7 @@ namespace {
 constexpr db::statement select_guest_ticket_types{"accounts.select_guest_ticket_types",
     "select * from tickets.v_guest_ticket_types where show_id = $1 order by number"};
 
-// Who creates an account can sign in to it, so a member of a team adds guests on behalf of the course's author.
+// Whoever creates an account can sign in to it, so a member of a team adds guests on behalf of the course's author.
 constexpr db::statement select_guest_host{"accounts.select_guest_host", R"(
     select host, not accounts.is_only_author(host) as everybody, coalesce(accounts.author_course_scope(host), '{}') as courses
     from coalesce((select 'user/' || user_id from accounts.user_roles
@@ -58,10 +58,12 @@ base::uuid find_or_create_guest(db::transaction& tx, const base::keyring& keys, 
         params.is_code_given = false;
         account = create_user(tx, keys, by, params).user;
     }
-    // Other people name their own accounts: rival authors and certificates show that name, too.
+    // The entered name is stored only in an account that this host created, because other authors and certificates show
+    // an account's name, too.
     if (tx.exec(select_account_of_host, account->id, scope.creator).empty())
         return account->id;
-    // A member must not learn a name that the author has entered elsewhere.
+    // guest_course_ids lets the course's team see the account's name. A team member must not learn in that way a name
+    // that the author has entered elsewhere.
     if (scope.creator == viewer.name() || (account->first_name.empty() && account->last_name.empty()))
         tx.exec(add_guest_course, account->id, course_id);
     set_missing_name(tx, by, account->id, guest.name);
@@ -89,7 +91,7 @@ void add_event_guest(
         throw site::validation_error(
             "ticket_type_id", texts::msg("This ticket type is no longer available."));
     const bool has_ticket = !tx.exec(select_guest_ticket, guest.show_id, guest.email).empty();
-    // Who may not read the attendee list must not learn it address by address.
+    // Only staff who may see the attendee list are told, so that others cannot probe it address by address.
     if (has_ticket && site::rights_of(viewer, right::students).can_view(type->course_id))
         throw site::validation_error("email", texts::msg("This person already has a ticket."));
     if (type->is_sold_out())

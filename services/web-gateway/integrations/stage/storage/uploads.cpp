@@ -25,7 +25,7 @@ constexpr db::statement upsert_upload{"catalog.upsert_upload", R"(
         upload_url = $6, state = 'waiting', boom_media = null, requested_at = now(), next_check_at = now()
     where u.state <> 'waiting')"};
 
-constexpr db::statement update_upload_taken{"catalog.update_upload_taken", R"(
+constexpr db::statement claim_due_upload{"catalog.claim_due_upload", R"(
     with due as (
         select u.show_id, coalesce(s.ended_at, u.requested_at) as sent_at
         from catalog.uploads u left join stage.v_sent_uploads s using (upload_id)
@@ -64,7 +64,7 @@ void request_upload(db::transaction& tx, const site::actor& by, const recording_
 
 std::optional<recording_upload> claim_sent_upload(db::transaction& tx)
 {
-    return db::read_first<recording_upload>(tx.exec(update_upload_taken));
+    return db::read_first<recording_upload>(tx.exec(claim_due_upload));
 }
 
 bool finish_upload(db::transaction& tx, const recording_upload& upload, upload_state state,

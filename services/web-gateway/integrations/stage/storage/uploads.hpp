@@ -20,9 +20,9 @@ struct recording_upload
     std::string title;
     // Names the recording's version, so Boomstream can be asked whether it has the file.
     std::string file_title;
-    bool is_asked = false;   // the recording is being uploaded, or in a lesson
-    bool is_overdue = false; // Boomstream would list the file by now
-    bool is_given_up = false;
+    bool is_asked = false;    // the recording is being uploaded, or in a lesson
+    bool is_overdue = false;  // sent ten minutes ago, so Boomstream should list the file by now
+    bool is_given_up = false; // a day has passed since it was sent
 };
 
 // nullopt: the course has no such show with a ready recording.
@@ -33,7 +33,8 @@ std::optional<recording_upload> recording_to_upload(
 void request_upload(db::transaction& tx, const site::actor& by, const recording_upload& upload,
     const std::optional<std::string>& upload_url);
 
-// An upload that stage has ended; it is due again after 30 seconds.
+// Claims an upload that stage has finished sending, so that one instance polls Boomstream for it. It is due again after
+// 30 seconds.
 std::optional<recording_upload> claim_sent_upload(db::transaction& tx);
 
 // Column: catalog.uploads.state.
