@@ -419,7 +419,7 @@ paths:
                 shows_attendee_names: true
                 opens_at: '2027-01-14T16:00:00Z'
                 closes_at: '2027-01-16T00:00:00Z'
-                state: early
+                state: scheduled
                 url: https://school.example/entrance/00112233445566778899aabbccddeeff
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -430,7 +430,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
-              example: {error: limit_reached, message: An event may have 50 doors. Several phones can share one link., field: title}
+              example: {error: limit_reached, message: An event can have up to 50 entrances. Several phones can share one link., field: title}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/shows/{show_id}/analytics:

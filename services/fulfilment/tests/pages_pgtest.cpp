@@ -224,13 +224,14 @@ TEST_CASE("an author creates a package, and sees which number is invalid", "[pag
     const auto path = "/admin/homework/packages/" + fixture.uuid_text(base::new_uuid());
     testkit::fake_gateway::fields entered{{"course", "5"}, {"title", "Consultation"},
         {"submissions_per_day", "0"}, {"lease_minutes", "60"}, {"max_attempts", "3"},
-        {"needed_fields", "Group\r\nTopic"}, {"kind-any", "on"}};
+        {"needed_fields", "Group\r\nTopic"}, {"size_limits", "5 to 20 pages"}, {"kind-any", "on"}};
     const auto wrong = fixture.gateway.post(fixture.clara, path, entered);
     CHECK(wrong.status == 422);
     CHECK_THAT(wrong.text, Contains("“0”: enter a number from 1 to 1000.") && Contains("Topic</textarea>"));
     entered[2].second = "1";
     CHECK(fixture.redirect_target(fixture.gateway.post(fixture.clara, path, entered)) == path);
     CHECK_THAT(fixture.get_page(fixture.clara, path), Contains(">Topic</label>")); // as buyers see it
+    CHECK_THAT(fixture.get_page(fixture.clara, path), Contains("5 to 20 pages</textarea>"));
     entered[0].second = "6";
     CHECK(fixture.gateway.post(fixture.clara, path, entered).status >= 403); // somebody else's
 }

@@ -1,5 +1,5 @@
-// The form of a design: the document and the number of new certificates follow what is typed. Without this script the
-// button "Preview" does the same. The server draws both, so the page shows what saving would give.
+// The certificate template editor: updates the preview and the number of new certificates as the author types. Without
+// this script the button "Preview" does the same. The server draws both, so the page shows what saving would give.
 const form = document.querySelector('#design');
 const debounceDelay = 300; // ms after the last key
 let timer;
@@ -30,10 +30,10 @@ async function refreshPreview() {
 if (form) {
   form.querySelector('[value=preview]').hidden = true;
   form.addEventListener('input', ({ target }) => {
-    if (target.name === 'tells') return;
+    if (target.name === 'notifies') return;
     clearTimeout(timer);
     timer = setTimeout(refreshPreview, debounceDelay);
   });
   const isEdited = (field) => ['text', 'textarea'].includes(field.type) && field.value !== field.defaultValue;
-  if ([...form.elements].some(isEdited)) refreshPreview(); // keys that came before this script
+  if ([...form.elements].some(isEdited)) refreshPreview(); // typed before this script had loaded
 }

@@ -82,7 +82,7 @@ constexpr auto audit_action_labels = std::to_array<std::pair<std::string_view, s
     {"course.offer_transfer", msg("Course transfer offered")},
     {"course.cancel_transfer", msg("Course transfer cancelled")},
     {"course.transfer", msg("Course transferred")},
-    {"course.sweep", msg("Stepik sync interval changed")},
+    {"course.sweep", msg("Full Stepik sync requested")},
     {"course.dismiss_checklist", msg("Setup checklist dismissed")},
     {"course.preview", msg("Video previewed")},
     {"course.silent_player", msg("Playback confirmed without a report from the player")},
