@@ -166,8 +166,8 @@ tests:
     interval: 1m
     input_series:
       - {series: 'coursegate_ledger_errors', values: '0 0 1x20'}
-      - {series: 'coursegate_oldest_pending_payment_seconds{what="refunds"}', values: '7200x20'}
-      - {series: 'coursegate_oldest_pending_payment_seconds{what="payments"}', values: '0+60x20'}
+      - {series: 'coursegate_oldest_pending_payment_seconds{kind="refunds"}', values: '7200x20'}
+      - {series: 'coursegate_oldest_pending_payment_seconds{kind="payments"}', values: '0+60x20'}
     promql_expr_test:
       - {eval_time: 2m, expr: *ringing}
       - {eval_time: 3m, expr: *ringing, exp_samples: [{labels: '{alertname="LedgerUnbalanced"}', value: 1}]}
@@ -235,10 +235,10 @@ tests:
   - name: a night without a backup, and one whose backup was broken
     interval: 1m
     input_series:
-      - {series: 'coursegate_backup_age_seconds{what="backup"}', values: '93000+60x60'}
-      - {series: 'coursegate_backup_failed{what="backup"}', values: '0x60'}
-      - {series: 'coursegate_backup_age_seconds{what="proof"}', values: '3600x60'}
-      - {series: 'coursegate_backup_failed{what="proof"}', values: '0x30 1x30'}
+      - {series: 'coursegate_backup_age_seconds{kind="backup"}', values: '93000+60x60'}
+      - {series: 'coursegate_backup_failed{kind="backup"}', values: '0x60'}
+      - {series: 'coursegate_backup_age_seconds{kind="proof"}', values: '3600x60'}
+      - {series: 'coursegate_backup_failed{kind="proof"}', values: '0x30 1x30'}
     promql_expr_test:
       - {eval_time: 15m, expr: *ringing}
       - {eval_time: 25m, expr: *ringing, exp_samples: [{labels: '{alertname="BackupOld"}', value: 1}]}
@@ -247,7 +247,7 @@ tests:
   - name: the WAL archive fails for twenty minutes
     interval: 1m
     input_series:
-      - {series: 'coursegate_backup_failed{what="archive"}', values: '0x5 1x20 0x10'}
+      - {series: 'coursegate_backup_failed{kind="archive"}', values: '0x5 1x20 0x10'}
     promql_expr_test:
       - {eval_time: 9m, expr: *ringing}
       - {eval_time: 25m, expr: *ringing, exp_samples: [{labels: '{alertname="WalArchiveFailing"}', value: 1}]}
@@ -257,13 +257,13 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="coursegate",daemon="web-gateway"}', values: '1x3600'}
-      - {series: 'coursegate_backup_age_seconds{what="backup"}', values: '_x1800 60x1800'}
-      - {series: 'coursegate_backup_age_seconds{what="proof"}', values: '_x3500 60x100'}
+      - {series: 'coursegate_backup_age_seconds{kind="backup"}', values: '_x1800 60x1800'}
+      - {series: 'coursegate_backup_age_seconds{kind="proof"}', values: '_x3500 60x100'}
     promql_expr_test:
       - {eval_time: 25h, expr: *ringing}
-      - {eval_time: 27h, expr: &never 'count by (alertname, what) (ALERTS{alertstate="firing"})', exp_samples: [{labels: '{alertname="BackupMissing",what="backup"}', value: 1}]}
+      - {eval_time: 27h, expr: &never 'count by (alertname, kind) (ALERTS{alertstate="firing"})', exp_samples: [{labels: '{alertname="BackupMissing",kind="backup"}', value: 1}]}
       - {eval_time: 31h, expr: *never}
-      - {eval_time: 57h, expr: *never, exp_samples: [{labels: '{alertname="BackupMissing",what="proof"}', value: 1}]}
+      - {eval_time: 57h, expr: *never, exp_samples: [{labels: '{alertname="BackupMissing",kind="proof"}', value: 1}]}
       - {eval_time: 59h, expr: *never}
 
   - name: Prometheus has no daemon targets

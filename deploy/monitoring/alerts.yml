@@ -104,7 +104,7 @@ groups:
           summary: Payments and ledger entries do not match for {{ $value }} orders
           runbook: docs/operations/runbook.md#ledgerunbalanced
       - alert: PaymentsUnsettled # refunds take a bank some hours
-        expr: max(coursegate_oldest_pending_payment_seconds{what="payments"}) > 600 or max(coursegate_oldest_pending_payment_seconds{what="refunds"}) > 86400
+        expr: max(coursegate_oldest_pending_payment_seconds{kind="payments"}) > 600 or max(coursegate_oldest_pending_payment_seconds{kind="refunds"}) > 86400
         for: 1m
         labels: {severity: page}
         annotations:
@@ -263,7 +263,7 @@ groups:
           summary: The TLS certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
           runbook: docs/operations/runbook.md#tlscertificateexpiring
       - alert: WalArchiveFailing # the WAL that waits can fill the disk within a day
-        expr: max(coursegate_backup_failed{what="archive"}) == 1
+        expr: max(coursegate_backup_failed{kind="archive"}) == 1
         for: 5m
         labels: {severity: page}
         annotations:
@@ -271,22 +271,22 @@ groups:
           runbook: docs/operations/runbook.md#walarchivefailing
       - alert: BackupOld # a backup and a test restore run each night
         expr: >-
-          max by (what) (coursegate_backup_age_seconds{what!="archive"}) > 26 * 3600
-          or max by (what) (coursegate_backup_failed{what!="archive"}) == 1
+          max by (kind) (coursegate_backup_age_seconds{kind!="archive"}) > 26 * 3600
+          or max by (kind) (coursegate_backup_failed{kind!="archive"}) == 1
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: >-
-            {{ if eq $labels.what "proof" }}The last backup has not been verified by a test restore{{ else }}There is no
+            {{ if eq $labels.kind "proof" }}The last backup has not been verified by a test restore{{ else }}There is no
             recent backup{{ end }}
           runbook: docs/operations/runbook.md#backupold
       - alert: BackupMissing # the age appears with the first try; a new installation has one night for it
-        expr: absent(coursegate_backup_age_seconds{what="backup"}) or on () absent(coursegate_backup_age_seconds{what="proof"})
+        expr: absent(coursegate_backup_age_seconds{kind="backup"}) or on () absent(coursegate_backup_age_seconds{kind="proof"})
         for: 26h
         labels: {severity: ticket}
         annotations:
           summary: >-
-            {{ if eq $labels.what "proof" }}No backup has ever been verified by a test restore{{ else }}There has never
+            {{ if eq $labels.kind "proof" }}No backup has ever been verified by a test restore{{ else }}There has never
             been a backup{{ end }}
           runbook: docs/operations/runbook.md#backupmissing
       - alert: ApiKeyExpiring

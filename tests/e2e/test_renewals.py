@@ -189,7 +189,7 @@ def test_renewal_follows_what_has_changed_since_the_last_one(shop):
     author.send(f"/admin/sales/orders/{unpaid}", f"/admin/sales/orders/{unpaid}/mark-paid")
     late.phone.wait_for_message("You already own")
     shop.settle()
-    author.send(f"/admin/sales/orders/{unpaid}", f"/admin/sales/orders/{unpaid}/returned", what="sent", proof="1")
+    author.send(f"/admin/sales/orders/{unpaid}", f"/admin/sales/orders/{unpaid}/returned", intent="sent", proof="1")
     author.send(transfer, f"{transfer}/state", state="off")
 
 

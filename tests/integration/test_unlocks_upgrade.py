@@ -148,6 +148,7 @@ def fill(school):
     world.gateway("POST", undo, {})
     for name in "locked", "merged and locked":
         school.decide(name, "close", plain)
+    # These are the field names of the earlier commit.
     fields = {"course": COURSE, f"lesson-{restricted}": "on", "what": "reset", "once": uuid.uuid4(), **REASON}
     submit(school.seller, f"/admin/students/{school.students['reset']['id']}/lessons", **fields)
     school.call("PUT", "closed", f"/courses/{COURSE}/closure", **REASON)

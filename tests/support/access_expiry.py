@@ -18,7 +18,7 @@ def check_access_expiry(world, author):
         lambda: world.sql("select 1 from access.v_grants where user_id = %s and state = 'confirmed'", user),
     )
     page, day = f"/admin/students/{user}", datetime.date.today() + datetime.timedelta(days=100)
-    author.send(page, f"{page}/access-expiry", access_until=str(day), reason="the spring group", what="set")
+    author.send(page, f"{page}/access-expiry", access_until=str(day), reason="the spring group", intent="set")
     eventually(
         30,
         "Boomstream has the student's end",

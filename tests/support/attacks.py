@@ -116,7 +116,7 @@ class Buyer:
     def upload(self, package, once, size=5_000_000):
         """The status. `once` becomes the id of the task."""
         part = '--cut\r\nContent-Disposition: form-data; name="{}"{}\r\n\r\n'.format
-        before = f"{part('csrf', '')}{self.csrf}\r\n{part('once', '')}{once}\r\n" + part(
+        before = f"{part('csrf', '')}{self.csrf}\r\n{part('nonce', '')}{once}\r\n" + part(
             "file", '; filename="work.bin"'
         )
         pieces = (before.encode(), random_bytes(size), b"\r\n--cut--\r\n")

@@ -106,7 +106,7 @@ class ConcurrentBuyers:
             f"/shop/{product}/order",
             {
                 "csrf": self.csrf[buyer],
-                "once": uuid.uuid4(),
+                "nonce": uuid.uuid4(),
                 "payment_method": f"yookassa RUB {50000 * quantity}",
                 "quantity": quantity,
                 "email": f"buyer.{buyer}@example.org",

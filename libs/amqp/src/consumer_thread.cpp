@@ -273,7 +273,7 @@ void consumer_thread::report_missing()
         begun_();
     }
     else
-        log::warning("RabbitMQ topology is incomplete", {{"what", now}});
+        log::warning("RabbitMQ topology is incomplete", {{"detail", now}});
     const std::lock_guard lock(mutex_);
     missing_ = now;
 }

@@ -166,7 +166,7 @@ std::string_view style_of(display_state state)
     case display_state::open:
         return "open";
     case display_state::unlocking:
-        return "moving";
+        return "warning";
     case display_state::locked:
         break;
     }

@@ -58,7 +58,7 @@ std::optional<int> form_match_score(const tag_list& tags, tag_range form, const 
     for (auto i = form.begin; i < form.end; ++i) {
         const auto type = type_of_control(tags[i]);
         const auto name = tags[i].get("name").value_or("");
-        if (type.empty() || name == "csrf" || name == "once" || name == "idempotency_key")
+        if (type.empty() || name == "csrf" || name == "nonce" || name == "idempotency_key")
             continue;
         const auto found = submitted.find(name);
         const bool is_equal = found != submitted.end() && found->second == tags[i].get("value").value_or("");

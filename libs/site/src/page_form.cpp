@@ -95,7 +95,7 @@ idempotent_call form_idempotency_key(const visitor& viewer, const http::request&
 {
     idempotent_call out;
     out.principal = viewer.name();
-    out.key = base::to_string(validate_uuid(submitted.text("once"), "once"));
+    out.key = base::to_string(validate_uuid(submitted.text("nonce"), "nonce"));
     out.route = request.method + " " + request.path;
     out.body_hash = base::sha256(request.target + "\n" + request.body);
     return out;

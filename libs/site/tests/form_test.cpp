@@ -75,15 +75,16 @@ TEST_CASE("a rejected form is refilled and alone expanded, with the error at its
 {
     const std::string page = R"(<div data-from="/x"><p class="error" role="alert">Too <b>much</b></p>
 <details open><form method="post" action="/pay"><input type="hidden" name="id" value="1"><input name="sum" value="5"></form></details>
-<details><form method="post" action="/pay#a"><input type="hidden" name="id" value="2"><input type="hidden" name="once" value="new">
+<details><form method="post" action="/pay#a"><input type="hidden" name="id" value="2"><input type="hidden" name="nonce" value="new">
 <label>Sum <input name="sum" value="a checked > b" aria-describedby="help"></label><input type="password" name="pin">
 <input type="checkbox" name="a" checked><input type="checkbox" name="b"><textarea name="note">old</textarea>
 <select name="in"><option value="r" selected>R</option><option value="e">E</option></select></form></details></div>)";
-    const submitted_fields submitted{"/pay", {{"id", "2"}, {"once", "old"}, {"sum", "\"><9"}, {"pin", "1234"},
-                                                 {"b", "on"}, {"note", "</textarea>"}, {"in", "e"}}};
+    const submitted_fields submitted{
+        "/pay", {{"id", "2"}, {"nonce", "old"}, {"sum", "\"><9"}, {"pin", "1234"}, {"b", "on"},
+                    {"note", "</textarea>"}, {"in", "e"}}};
     CHECK(refill_form(page, submitted, "sum") == R"(<div>
 <details><form method="post" action="/pay"><input type="hidden" name="id" value="1"><input name="sum" value="5"></form></details>
-<details open><form method="post" action="/pay#a"><input type="hidden" name="id" value="2"><input type="hidden" name="once" value="new">
+<details open><form method="post" action="/pay#a"><input type="hidden" name="id" value="2"><input type="hidden" name="nonce" value="new">
 <p class="error" role="alert" id="form-error">Too <b>much</b></p><label>Sum <input name="sum" value="&quot;&gt;&lt;9" aria-describedby="help form-error" aria-invalid="true" autofocus></label><input type="password" name="pin">
 <input type="checkbox" name="a"><input type="checkbox" name="b" checked><textarea name="note">&lt;/textarea&gt;</textarea>
 <select name="in"><option value="r">R</option><option value="e" selected>E</option></select></form></details></div>)");

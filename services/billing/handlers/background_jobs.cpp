@@ -59,8 +59,8 @@ async::task<void> update_unsettled_metrics(db::pool& db)
 {
     const std::string name = "coursegate_oldest_pending_payment_seconds";
     const std::string help = "Age of the oldest payment or refund awaiting a provider response";
-    static auto& payments = metrics::get_gauge(name, help, {{"what", "payments"}});
-    static auto& refunds = metrics::get_gauge(name, help, {{"what", "refunds"}});
+    static auto& payments = metrics::get_gauge(name, help, {{"kind", "payments"}});
+    static auto& refunds = metrics::get_gauge(name, help, {{"kind", "refunds"}});
     const auto oldest = co_await db.read_once(oldest_unsettled_ages);
     payments.set(static_cast<double>(oldest.payments.count()));
     refunds.set(static_cast<double>(oldest.refunds.count()));

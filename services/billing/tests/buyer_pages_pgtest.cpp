@@ -39,7 +39,7 @@ public:
         return out;
     }
 
-    // The value of a form field: form_field_value(page, "once").
+    // The value of a form field: form_field_value(page, "nonce").
     static std::string form_field_value(const std::string& page, const std::string& name)
     {
         const auto field = page.find("name=\"" + name + "\"");
@@ -51,7 +51,7 @@ public:
     std::string submit_checkout(const std::string& page, const std::string& code = "")
     {
         const auto response = gateway.post(anna, "/shop/" + base::to_string(product) + "/order",
-            {{"once", form_field_value(page, "once")},
+            {{"nonce", form_field_value(page, "nonce")},
                 {"payment_method", form_field_value(page, "payment_method")}, {"email", "anna@example.org"},
                 {"code", code}, {"unlock_mode", form_field_value(page, "unlock_mode")}});
         CHECK(response.status == 303);
@@ -72,7 +72,7 @@ public:
             return std::pair(name, form_field_value(page, name));
         };
         return gateway.post(anna, "/shop/" + base::to_string(product) + "/order",
-            {field("once"), field("payment_method"), field("email"), field("code"), field("terms_version"),
+            {field("nonce"), field("payment_method"), field("email"), field("code"), field("terms_version"),
                 field("renewal_terms"), {"renews", "on"}});
     }
     // As a browser does it.
@@ -199,7 +199,7 @@ TEST_CASE(
     CHECK(page_contains(before, "All videos unlock immediately."));
     shop.sql("update billing.seller_courses set purchase_required_since = now()");
     const auto response = shop.gateway.post(shop.anna, path + "/order",
-        {{"once", shop.form_field_value(before, "once")},
+        {{"nonce", shop.form_field_value(before, "nonce")},
             {"payment_method", shop.form_field_value(before, "payment_method")},
             {"email", "anna@example.org"}, {"unlock_mode", shop.form_field_value(before, "unlock_mode")}});
     const std::string sentence = "Videos unlock one by one as lessons are passed on Stepik.";
@@ -231,7 +231,7 @@ TEST_CASE("a promo code shows the discounted price before payment, and an invali
     const auto path = "/shop/" + base::to_string(shop.product);
     const auto try_code = [&](const std::string& code) {
         const auto response =
-            shop.gateway.post(shop.anna, path + "/order", {{"once", "x"}, {"email", ""}, {"code", code}});
+            shop.gateway.post(shop.anna, path + "/order", {{"nonce", "x"}, {"email", ""}, {"code", code}});
         CHECK(response.headers.get("Location") == path + "?code=" + code); // so the back button finds a page
         return shop.follow_redirect(response);
     };
@@ -244,7 +244,7 @@ TEST_CASE("a promo code shows the discounted price before payment, and an invali
 
     // Entered and not applied: nobody pays a price that they have not seen.
     const auto unseen = shop.gateway.post(shop.anna, path + "/order",
-        {{"once", "y"}, {"payment_method", "yookassa RUB 150000"}, {"email", "anna@example.org"},
+        {{"nonce", "y"}, {"payment_method", "yookassa RUB 150000"}, {"email", "anna@example.org"},
             {"code", "spring"}});
     CHECK(unseen.status == 303);
     CHECK(page_contains(shop.follow_redirect(unseen).text, "Buy for 1,200"));
@@ -258,7 +258,7 @@ TEST_CASE("promo codes can't be guessed: after ten invalid ones even a valid one
         base::to_string(shop.seller) + "', 'SPRING', 20)");
     const auto path = "/shop/" + base::to_string(shop.product);
     const auto try_code = [&](const std::string& code, const std::string& method = "") {
-        testkit::fake_gateway::fields form{{"once", "x"}, {"email", "anna@example.org"}, {"code", code}};
+        testkit::fake_gateway::fields form{{"nonce", "x"}, {"email", "anna@example.org"}, {"code", code}};
         if (!method.empty())
             form.emplace_back("payment_method", method);
         return shop.follow_redirect(shop.gateway.post(shop.anna, path + "/order", form));
@@ -322,7 +322,7 @@ TEST_CASE("no URL places an order, and a buyer's choice survives sign-in and a s
     CHECK(shop.query_value("select count(*) from billing.orders") == "0");
 
     shop.gateway.post(shop.anna, path + "/order",
-        {{"once", "x"}, {"payment_method", "crypto_pay USDT 20000000"},
+        {{"nonce", "x"}, {"payment_method", "crypto_pay USDT 20000000"},
             {"lesson", shop.form_field_value(page, "lesson")}, {"wants_offers", "on"}});
     const auto location = shop.submit_checkout(shop.get_page(path)); // in a tab that knows no lesson
     shop.fake_api.simulate_payment(shop.last_provider_payment_id());
@@ -578,7 +578,7 @@ TEST_CASE("a payment method is not offered outside its limits or when it is disa
     shop.sql("update billing.provider_accounts set is_enabled = provider = 'yookassa'");
     CHECK(page_contains(shop.get_page(path + "?code=ALMOST"), "below the minimum for every payment method"));
     const auto forged = shop.gateway.post(shop.anna, path + "/order",
-        {{"once", "x"}, {"payment_method", "yookassa RUB 50"}, {"email", "anna@example.org"},
+        {{"nonce", "x"}, {"payment_method", "yookassa RUB 50"}, {"email", "anna@example.org"},
             {"code", "ALMOST"}});
     CHECK(forged.status >= 400);
     CHECK(shop.query_value("select count(*) from billing.payments") == "0");

@@ -140,7 +140,7 @@ TEST_CASE(
         shop.poll_payment_once(payment);
         const auto path = "/orders/" + base::to_string(order);
         REQUIRE(shop.post_sales_form(shop.author, path + "/mark-paid",
-                    {{"once", seller_fixture::new_id()}, {"payment", base::to_string(payment.payment_id)},
+                    {{"nonce", seller_fixture::new_id()}, {"payment", base::to_string(payment.payment_id)},
                         {"amount", "1500"}}) == 303);
         return path;
     };
@@ -170,7 +170,7 @@ TEST_CASE(
     CHECK(page_has(shop.get_page(shop.author, second), "the same product from two accounts"));
     CHECK(shop.get_page(shop.author, first).find("from two accounts") == std::string::npos);
     CHECK(shop.post_sales_form(shop.author, second + "/refund",
-              {{"once", seller_fixture::new_id()}, {"amount", "1500"}, {"reason", "Duplicate purchase"}}) ==
+              {{"nonce", seller_fixture::new_id()}, {"amount", "1500"}, {"reason", "Duplicate purchase"}}) ==
           303);
     CHECK(shop.get_page(shop.author, "").find("Duplicate purchase") == std::string::npos);
     CHECK(shop.query_value("select state from billing.orders order by number limit 1") == "paid");
@@ -197,7 +197,7 @@ TEST_CASE("gift lookups of unrelated people are limited and audited, and skip ad
     CHECK(gives("egor@example.org") == 429);
     CHECK(shop.post_sales_form(shop.author, "/orders",
               {{"seller", base::to_string(shop.seller)}, {"email", "egor@example.org"}, {"product", product},
-                  {"once", seller_fixture::new_id()}}) == 422);
+                  {"nonce", seller_fixture::new_id()}}) == 422);
     CHECK(shop.query_value("select count(*) from billing.outbox where body like '%order.look_up%'") == "10");
     CHECK(gives("own@example.org") == 201);
     shop.sql("update billing.gift_lookups set requested_at = requested_at - interval '1 day'");
@@ -209,7 +209,7 @@ TEST_CASE("an author sets up a shop, and each setup step is checked off automati
     seller_fixture shop;
     CHECK(page_has(shop.get_page(shop.egor, ""), "Start selling"));
     const seller_fixture::fields entries{
-        {"once", seller_fixture::new_id()}, {"name", "Egor"}, {"contact", "egor@example.org"}};
+        {"nonce", seller_fixture::new_id()}, {"name", "Egor"}, {"contact", "egor@example.org"}};
     auto with = [&](const std::string& course) {
         auto out = entries;
         out.emplace_back("course-" + course, "on");
@@ -337,7 +337,7 @@ TEST_CASE(
     shop.poll_payment_once(payment);
     CHECK(page_has(shop.get_page(shop.author, ""), "Have you received 1,500"));
     const auto path = "/orders/" + base::to_string(order);
-    const seller_fixture::fields arrived{{"once", seller_fixture::new_id()},
+    const seller_fixture::fields arrived{{"nonce", seller_fixture::new_id()},
         {"payment", base::to_string(payment.payment_id)}, {"amount", "1500"}};
     CHECK(shop.post_sales_form(shop.egor, path + "/mark-paid", arrived) == 404);
     CHECK(shop.post_sales_form(shop.author, path + "/mark-paid", arrived) == 303);
@@ -346,14 +346,14 @@ TEST_CASE(
     CHECK(page_has(shop.get_page(shop.author, "/ledger?account=sales&currency=RUB"), "1,500"));
 
     const seller_fixture::fields refund{
-        {"once", seller_fixture::new_id()}, {"amount", "500"}, {"reason", "it was too dear"}};
+        {"nonce", seller_fixture::new_id()}, {"amount", "500"}, {"reason", "it was too dear"}};
     CHECK(shop.post_sales_form(shop.author, path + "/refund", refund) == 303);
     CHECK(shop.post_sales_form(shop.author, path + "/refund", refund) == 303); // a double click
     CHECK(page_has(shop.get_page(shop.author, path), "data-waits"));           // the page follows the refund
     CHECK(shop.ledger_balance("sales") == "-100000");
     CHECK(shop.query_order_state(order) == "paid");
     seller_fixture::fields too_much{
-        {"once", seller_fixture::new_id()}, {"amount", "1500"}, {"reason", "again"}};
+        {"nonce", seller_fixture::new_id()}, {"amount", "1500"}, {"reason", "again"}};
     CHECK(shop.post_sales_form(shop.author, path + "/refund", too_much) == 422);
     CHECK(page_has(shop.last.text, "value=\"again\"")); // nobody types it twice
     CHECK(shop.last.text.find("data-from") == std::string::npos);
@@ -365,8 +365,8 @@ TEST_CASE(
         shop.get_page(shop.author, path), Catch::Contains("Your balance with the provider is too low.</p>") &&
                                               Catch::Contains(">insufficient_funds<"));
     CHECK(shop.post_sales_form(shop.author, path + "/returned",
-              {{"once", seller_fixture::new_id()},
-                  {"refund", shop.query_value("select refund_id from billing.refunds")}, {"what", "sent"},
+              {{"nonce", seller_fixture::new_id()},
+                  {"refund", shop.query_value("select refund_id from billing.refunds")}, {"intent", "sent"},
                   {"proof", "transfer 42"}}) == 303);
     CHECK(shop.ledger_balance("buyer") == "0");
 
@@ -375,7 +375,7 @@ TEST_CASE(
     shop.poll_payment_once(doubled);
     const auto its_page = "/orders/" + base::to_string(too_dear);
     CHECK(shop.post_sales_form(shop.author, its_page + "/mark-paid",
-              {{"once", seller_fixture::new_id()}, {"payment", base::to_string(doubled.payment_id)},
+              {{"nonce", seller_fixture::new_id()}, {"payment", base::to_string(doubled.payment_id)},
                   {"amount", "3000"}}) == 303);
     auto reads_russian = shop.author;
     reads_russian.language = "ru";
@@ -392,8 +392,8 @@ TEST_CASE(
     CHECK_THAT(
         shop.get_page(shop.author, its_page), Catch::Contains("never arrived") && !Catch::Contains("Retry"));
     CHECK(shop.post_sales_form(shop.author, its_page + "/returned",
-              {{"once", shop.new_id()}, {"refund", shop.query_value(surplus)}, {"what", "never_arrived"}}) ==
-          303);
+              {{"nonce", shop.new_id()}, {"refund", shop.query_value(surplus)},
+                  {"intent", "never_arrived"}}) == 303);
     CHECK(page_has(shop.get_page(shop.author, its_page), "was recorded by mistake"));
     CHECK(shop.query_value("select count(*) from billing.outbox where body like '%by mistake%'") == "1");
     CHECK(shop.query_order_state(too_dear) == "paid");
@@ -410,7 +410,7 @@ TEST_CASE("the seller refunds the rest after a partial refund that revoked acces
     for (const auto* amount : {"500", "1000"}) {
         CHECK_THAT(shop.get_page(shop.author, path), Catch::Contains("Issue refund"));
         CHECK(shop.post_sales_form(shop.author, path + "/refund",
-                  {{"once", shop.new_id()}, {"amount", amount}, {"reason", "asked"},
+                  {{"nonce", shop.new_id()}, {"amount", amount}, {"reason", "asked"},
                       {"revokes_access", "on"}}) == 303);
     }
     CHECK_THAT(shop.get_page(shop.author, path), !Catch::Contains("id=\"refund\""));
@@ -437,7 +437,7 @@ TEST_CASE("the seller records the rest of a short transfer, once", "[seller]")
     const auto path = "/orders/" + base::to_string(order);
     const auto receive = [&](const std::string& payment_id, const std::string& amount) {
         return shop.post_sales_form(shop.author, path + "/mark-paid",
-            {{"once", seller_fixture::new_id()}, {"payment", payment_id}, {"amount", amount}});
+            {{"nonce", seller_fixture::new_id()}, {"payment", payment_id}, {"amount", amount}});
     };
     CHECK(receive("", "1500") != 303);
     CHECK(receive(base::to_string(payment.payment_id), "1400") == 303);
@@ -454,7 +454,7 @@ TEST_CASE("a buyer is told not to send the transfer for a cancelled order", "[se
     const auto order = shop.add_order();
     shop.begin_payment(order, provider_kind::transfer);
     const auto path = "/orders/" + base::to_string(order);
-    CHECK(shop.post_sales_form(shop.author, path + "/cancel", {{"once", shop.new_id()}}) == 303);
+    CHECK(shop.post_sales_form(shop.author, path + "/cancel", {{"nonce", shop.new_id()}}) == 303);
     CHECK(shop.query_value("select count(*) from billing.outbox where body like '%Do not send%'") == "1");
     CHECK(page_has(shop.get_page(shop.author, path), "you will have to refund this money"));
 }
@@ -543,7 +543,7 @@ TEST_CASE(
     });
     const auto path = "/orders/" + base::to_string(order);
     CHECK(shop.post_sales_form(shop.author, path + "/refund",
-              {{"once", seller_fixture::new_id()}, {"amount", "500"}, {"reason", ""}}) == 303);
+              {{"nonce", seller_fixture::new_id()}, {"amount", "500"}, {"reason", ""}}) == 303);
     const auto page = shop.get_page(shop.author, path);
     CHECK(page_has(page, " started</div>"));
     CHECK(page_has(page, "Issue a receipt for 1,500"));
@@ -551,7 +551,7 @@ TEST_CASE(
     CHECK(page.find("value=\"1000\"") != page.rfind("value=\"1000\"")); // in both forms
 
     CHECK(shop.post_sales_form(shop.author, path + "/dispute",
-              {{"once", seller_fixture::new_id()}, {"what", "open"},
+              {{"nonce", seller_fixture::new_id()}, {"intent", "open"},
                   {"id", base::to_string(payment.payment_id)}, {"amount", "1200"}, {"note", "letter 12"}}) ==
           422);
     const auto& again = shop.last.text;
@@ -575,7 +575,7 @@ TEST_CASE("shop staff are notified of each paid order, or get an evening digest"
         const auto payment = shop.add_payment(order, provider_kind::transfer);
         shop.poll_payment_once(payment);
         CHECK(shop.post_sales_form(shop.author, "/orders/" + base::to_string(order) + "/mark-paid",
-                  {{"once", seller_fixture::new_id()}, {"payment", base::to_string(payment.payment_id)},
+                  {{"nonce", seller_fixture::new_id()}, {"payment", base::to_string(payment.payment_id)},
                       {"amount", "1500"}}) == 303);
     };
     pays();
@@ -714,7 +714,7 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
     CHECK(page_has(fixture.get_page(member, "/new-product"), "team member of the shop “School”"));
     lacks("", {"/payment-methods", "/terms", "/csv", "/admin/sales/shop", "seller=new"});
     CHECK(fixture.post_sales_form(member, "",
-              {{"once", fixture.new_id()}, {"name", "Mine"}, {"contact", "me"}, {"course-5", "on"}}) == 404);
+              {{"nonce", fixture.new_id()}, {"name", "Mine"}, {"contact", "me"}, {"course-5", "on"}}) == 404);
 
     // Egor is let in to the owners' routes as an author, and is a member here.
     auto egor = fixture.egor;
@@ -728,7 +728,7 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
     CHECK_THAT(
         fixture.get_page(egor, "?seller=new"), Catch::Contains("course-6") && !Catch::Contains("course-5"));
     CHECK(fixture.post_sales_form(egor, "",
-              {{"once", fixture.new_id()}, {"name", "Mine"}, {"contact", "me"}, {"course-6", "on"}}) == 303);
+              {{"nonce", fixture.new_id()}, {"name", "Mine"}, {"contact", "me"}, {"course-6", "on"}}) == 303);
     CHECK_THAT(fixture.get_page(egor, ""),
         Catch::Contains("?seller=" + shop) && !Catch::Contains("team member of the shop"));
 
@@ -774,7 +774,7 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
     CHECK(page_has(fixture.get_page(member, order), "/admin/students/"));
     const auto arrived = [&](const site::visitor& viewer, const std::string& amount) {
         return fixture.post_sales_form(viewer, order + "/mark-paid",
-            {{"once", fixture.new_id()}, {"payment", base::to_string(payment.payment_id)},
+            {{"nonce", fixture.new_id()}, {"payment", base::to_string(payment.payment_id)},
                 {"amount", amount}});
     };
     CHECK(arrived(member, "1500") == 403);
@@ -783,7 +783,7 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
     lacks(order, {"/refund", "/dispute", "SECRET"});
     CHECK(page_has(fixture.get_page(with("large_codes"), order), "SECRET"));
     const seller_fixture::fields refund{
-        {"once", fixture.new_id()}, {"amount", "100"}, {"reason", "requested"}};
+        {"nonce", fixture.new_id()}, {"amount", "100"}, {"reason", "requested"}};
     CHECK(fixture.post_sales_form(member, order + "/refund", refund) == 403);
     CHECK(
         api(member, "POST", "/v1" + order + "/refund", R"({"amount": "100", "reason": "requested"})") == 403);
@@ -833,7 +833,7 @@ TEST_CASE("without a cash register at YooKassa the seller is reminded of each re
     shop.poll_payments();
     const auto path = "/orders/" + base::to_string(order);
     CHECK(shop.post_sales_form(shop.author, path + "/refund",
-              {{"once", seller_fixture::new_id()}, {"amount", "500"}, {"reason", "late"}}) == 303);
+              {{"nonce", seller_fixture::new_id()}, {"amount", "500"}, {"reason", "late"}}) == 303);
     shop.poll_payments();
     REQUIRE(shop.fake_api.refunds.size() == 1);
     CHECK(shop.fake_api.refunds.begin()->second.at("receipt_was").is_null());
@@ -857,7 +857,7 @@ TEST_CASE("the seller learns of a receipt that fails after the money has moved",
     shop.poll_payments();
     const auto path = "/orders/" + base::to_string(order);
     CHECK(shop.post_sales_form(shop.author, path + "/refund",
-              {{"once", seller_fixture::new_id()}, {"amount", "500"}, {"reason", "late"}}) == 303);
+              {{"nonce", seller_fixture::new_id()}, {"amount", "500"}, {"reason", "late"}}) == 303);
     shop.poll_payments();
     const auto pending = [&] {
         return shop.query_value("select count(*) from billing.missing_receipts where status = 'pending'");
@@ -914,7 +914,7 @@ TEST_CASE("a transferred course keeps its paywall, and brings its new author not
         "0");
 
     CHECK(shop.post_sales_form(shop.egor, "",
-              {{"once", shop.new_id()}, {"name", "Egor"}, {"contact", "@egor"}, {"course-5", "on"}}) == 303);
+              {{"nonce", shop.new_id()}, {"name", "Egor"}, {"contact", "@egor"}, {"course-5", "on"}}) == 303);
     CHECK(shop.query_value("select name from billing.v_seller_names where course_id = 5") == "Egor");
     CHECK(shop.gateway.get(shop.egor, path).status == 404);
     CHECK(shop.query_value("select course_id from billing.v_reserved_courses") == "5");

@@ -62,7 +62,7 @@ void maintain_topology(
             if (modules_at_broker(broker, configured) != modules)
                 return; // the next call begins with a repair
             log::warning("RabbitMQ topology is incomplete",
-                {{"what", fmt::format("{}", fmt::join(missing, ", "))},
+                {{"detail", fmt::format("{}", fmt::join(missing, ", "))},
                     {"bindings_of", fmt::format("{}", fmt::join(unbound, ", "))}});
             guard.restore();
             log::warning("RabbitMQ topology restored");

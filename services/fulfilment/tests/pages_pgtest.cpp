@@ -55,7 +55,7 @@ public:
     auto submit_link(const std::string& address, const std::string& comment = "Is the loop right?")
     {
         return gateway.post(anna, "/homework/" + uuid_text(reviews.package_id),
-            {{"once", uuid_text(base::new_uuid())}, {"address", address}, {"comment", comment}});
+            {{"nonce", uuid_text(base::new_uuid())}, {"address", address}, {"comment", comment}});
     }
     std::string get_page(const site::visitor& viewer, const std::string& path)
     {
@@ -138,7 +138,7 @@ TEST_CASE("homework belongs to a lesson, and its buyer can reply to the feedback
                 "create or replace view learning.v_structure as select * from learning.test_structure");
     const auto package = fixture.uuid_text(fixture.reviews.package_id);
     const auto send = [&](const site::visitor& viewer, testkit::fake_gateway::fields entered) {
-        entered.emplace_back("once", fixture.uuid_text(base::new_uuid()));
+        entered.emplace_back("nonce", fixture.uuid_text(base::new_uuid()));
         return fixture.gateway.post(viewer, "/homework/" + package, entered);
     };
     CHECK_THAT(fixture.get_page(fixture.anna, "/homework?package=" + package + "&lesson=501"),

@@ -59,7 +59,7 @@ async::task<http::response> show_link_form(
     data["link_name"] = form_values.name; // `name` is reserved for the current user on every page
     data.erase("name");
     data.update({{"error", error}, {"no_course", courses.empty()}, {"max_redemptions", max_uses},
-        {"once", base::to_string(base::new_uuid())}});
+        {"nonce", base::to_string(base::new_uuid())}});
     for (const auto& c : courses)
         data["courses"].push_back({{"id", c.course_id}, {"title", c.title},
             {"chosen", form_values.course == std::to_string(c.course_id)}});

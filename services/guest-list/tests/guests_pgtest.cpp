@@ -109,7 +109,7 @@ public:
     {
         const auto response = gateway.post(clara, "/admin/guests/new-link",
             {{"course", "5"}, {"usage_limit", usage_limit}, {"name", "Reviewers"},
-                {"once", base::to_string(base::new_uuid())}});
+                {"nonce", base::to_string(base::new_uuid())}});
         REQUIRE(response.status == 303);
         return std::string(response.headers.get("Location").value());
     }
@@ -474,7 +474,7 @@ TEST_CASE("the link form reports validation errors, and creates one link when su
     const auto send = [&](const char* course, const char* usage_limit, const char* expires) {
         return school.gateway.post(school.clara, "/admin/guests/new-link",
             {{"course", course}, {"usage_limit", usage_limit}, {"expires", expires}, {"until", "2090-01-31"},
-                {"once", once}});
+                {"nonce", once}});
     };
     CHECK(send("5", "0", "").status == 422);
     CHECK(send("5", "1001", "").text.find("value=\"1001\"") != std::string::npos);

@@ -110,7 +110,7 @@ async::task<http::response> uptime_check_route(const context& ctx, http::request
 nlohmann::json canary_json(
     const context& ctx, const site::page_translator& tr, const std::optional<canary_result>& last)
 {
-    nlohmann::json out{{"state_class", "moving"}, {"when", ""}, {"state", tr.text(msg("not run yet"))}};
+    nlohmann::json out{{"state_class", "warning"}, {"when", ""}, {"state", tr.text(msg("not run yet"))}};
     if (!ctx.has_canary)
         out["state"] = tr.text(msg("not configured: set CANARY_STUDENT"));
     if (!last)

@@ -287,7 +287,7 @@ TEST_CASE("a failed attempt names the lessons to review, and an open one does no
     CHECK_THAT(school.gateway.get(school.clara, editor).text,
         Catch::Contains(R"(value="53" selected>2.3 Lesson 3<)"));
     school.gateway.post(school.clara, editor,
-        {{"once", grain}, {"kind", "text"}, {"text", "Grain"}, {"options", "barley"}, {"lesson_id", "52"}});
+        {{"nonce", grain}, {"kind", "text"}, {"text", "Grain"}, {"options", "barley"}, {"lesson_id", "52"}});
     CHECK(review() == R"([{"lesson_id":52,"title":"Lesson 2"},{"lesson_id":53,"title":"Lesson 3"}])");
     CHECK(school.query_number("select count(*) from rewards.questions where updated_at > created_at") == 0);
 

@@ -143,7 +143,7 @@ TEST_CASE("the author sees problem questions first, and grants a student an extr
     const auto attempt_count = "/participants/" + base::to_string(anna.user_id) + "/extra-attempts";
     const auto idempotency_key = base::to_string(base::new_uuid());
     for (int click = 0; click < 2; ++click)
-        CHECK(school.gateway.post(school.clara, school.page + attempt_count, {{"once", idempotency_key}})
+        CHECK(school.gateway.post(school.clara, school.page + attempt_count, {{"nonce", idempotency_key}})
                   .status == 303);
     CHECK(school.call_api("POST", school.api + attempt_count)["attempts_left"] == 3);
     CHECK(school.count_events("notification_requested") == 2);

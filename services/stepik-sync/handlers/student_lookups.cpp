@@ -19,7 +19,7 @@ constexpr int idle_ticks = 10; // no hurry: a missing student has been missing s
 void count_lookup(const char* kind, std::string_view outcome)
 {
     metrics::get_counter("coursegate_stepik_lookups_total", "Individual student lookups",
-        {{"what", kind}, {"outcome", std::string(outcome)}})
+        {{"kind", kind}, {"outcome", std::string(outcome)}})
         .increment();
 }
 

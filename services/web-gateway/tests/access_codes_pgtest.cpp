@@ -47,7 +47,7 @@ struct access_codes_fixture : site_with_providers
     std::string create_student(test_browser& author, const std::string& email, const std::string& stepik = {})
     {
         const auto page = author.post(
-            "/admin/students", {{"csrf", author.csrf()}, {"once", base::to_string(base::new_uuid())},
+            "/admin/students", {{"csrf", author.csrf()}, {"nonce", base::to_string(base::new_uuid())},
                                    {"email", email}, {"first_name", ""}, {"last_name", ""},
                                    {"stepik_user_id", stepik}, {"boom_code", ""}, {"locale", "en"}});
         const auto at = page.text.find("class=\"code\">");

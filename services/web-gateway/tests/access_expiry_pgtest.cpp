@@ -117,7 +117,7 @@ TEST_CASE("an individual expiry locks unpurchased lessons on every page until it
     const auto send = [&](const std::string& action, const std::string& day) {
         return clara.post(
             page + "/access-expiry", {{"csrf", clara.csrf()}, {"course", "5"}, {"access_until", day},
-                                         {"reason", "spring group"}, {"what", action}});
+                                         {"reason", "spring group"}, {"intent", action}});
     };
     CHECK(clara.get(page).contains("Unlocked lessons that this date applies to: 1."));
     CHECK(clara.get(page + "/courses/5/closure").contains("the student will lose: 1."));
@@ -233,7 +233,7 @@ TEST_CASE("a closed course shows the author's message everywhere and plays nothi
     const auto page = "/admin/students/" + school.anna + "/courses/5/closure";
     const auto api = "/v1/users/" + school.anna + "/courses/5/closure";
     const auto close = [&](const std::string& reason) {
-        return clara.post(page, {{"csrf", clara.csrf()}, {"what", "close"}, {"reason", reason},
+        return clara.post(page, {{"csrf", clara.csrf()}, {"intent", "close"}, {"reason", reason},
                                     {"message_to_student", "Write to me."}});
     };
     const auto has_access = [&] {

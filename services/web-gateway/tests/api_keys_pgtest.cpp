@@ -55,7 +55,7 @@ TEST_CASE("an API key is created in the profile, shown once, and works until rev
     CHECK(empty.contains("You have no API keys."));
     CHECK_FALSE(empty.contains("scope-people")); // a student has no use for it
 
-    const fields params{{"csrf", school.browser.csrf()}, {"once", empty.hidden_field("once")},
+    const fields params{{"csrf", school.browser.csrf()}, {"nonce", empty.hidden_field("nonce")},
         {"name", "my phone <3"}, {"scope-me", "on"}, {"days", "30"}};
     const auto created = school.browser.post("/profile/api-keys", params);
     REQUIRE(created.status == 200);
@@ -101,7 +101,7 @@ TEST_CASE("an invalid API key form names the field and creates no key")
         INFO(case_name);
         const auto before = school.gateway.database_snapshot();
         form.insert(
-            form.begin(), {{"csrf", school.browser.csrf()}, {"once", base::to_string(base::new_uuid())}});
+            form.begin(), {{"csrf", school.browser.csrf()}, {"nonce", base::to_string(base::new_uuid())}});
         const auto page = school.browser.post("/profile/api-keys", form);
         CHECK(page.status == 422);
         CHECK(page.contains(sentence));
@@ -364,7 +364,7 @@ TEST_CASE("credentials that an author added to an account are revoked with its f
               .status == 422);
     const auto page = admin.get("/admin/students/" + id);
     const auto link = admin.post("/admin/students/" + id + "/sign-in-link",
-        {{"csrf", page.hidden_field("csrf")}, {"once", page.hidden_field("once")}});
+        {{"csrf", page.hidden_field("csrf")}, {"nonce", page.hidden_field("nonce")}});
     CHECK(link.status == 200);
     const auto at = link.text.find("/login/link?token=");
     REQUIRE(at != std::string::npos);
@@ -377,7 +377,7 @@ TEST_CASE("credentials that an author added to an account are revoked with its f
     CHECK(invited.get("/admin/grants").status == 200);
     CHECK(invited
               .post("/admin/students/" + id + "/sign-in-link",
-                  {{"csrf", invited.csrf()}, {"once", page.hidden_field("once")}})
+                  {{"csrf", invited.csrf()}, {"nonce", page.hidden_field("nonce")}})
               .status == 403);
     CHECK(school.gateway.query_value(
               "select concat_ws(' ', email, stepik_user_id, telegram_id, phone) from accounts.users "

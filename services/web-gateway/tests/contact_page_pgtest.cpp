@@ -106,7 +106,7 @@ struct contact_fixture : classroom
     static std::string page_of(const std::string& person) { return "/admin/students/" + person; }
     static fields note_form(test_browser& by, const std::string& course, const std::string& text)
     {
-        return {{"csrf", by.csrf()}, {"once", base::to_string(base::new_uuid())}, {"course", course},
+        return {{"csrf", by.csrf()}, {"nonce", base::to_string(base::new_uuid())}, {"course", course},
             {"text", text}};
     }
 };
@@ -242,16 +242,16 @@ TEST_CASE("a person's own action makes a contact, and gives the author no power 
     CHECK(school.felix.get(path).status == 404);
     const auto csrf = school.clara.csrf(), once = base::to_string(base::new_uuid());
     const auto before = school.gateway.database_snapshot();
-    CHECK(school.clara.post(path + "/sign-in-link", {{"csrf", csrf}, {"once", once}}).status == 403);
+    CHECK(school.clara.post(path + "/sign-in-link", {{"csrf", csrf}, {"nonce", once}}).status == 403);
     CHECK(
-        school.clara.post(path + "/rotate-code", {{"csrf", csrf}, {"once", once}, {"reason", "x"}}).status ==
+        school.clara.post(path + "/rotate-code", {{"csrf", csrf}, {"nonce", once}, {"reason", "x"}}).status ==
         403);
     CHECK(
         school.clara.post(path + "/account", {{"csrf", csrf}, {"email", "mine@example.net"}, {"reason", "x"}})
             .status == 403);
     CHECK(school.clara
               .post(school.page_of(school.anna) + "/merge",
-                  {{"csrf", csrf}, {"once", once}, {"from", school.nina}, {"reason", "x"}})
+                  {{"csrf", csrf}, {"nonce", once}, {"from", school.nina}, {"reason", "x"}})
               .status >= 400);
     CHECK(school.gateway.database_snapshot() == before);
 }

@@ -546,7 +546,7 @@ TEST_CASE("an author finds a student on Stepik by email, and confirms the link")
     REQUIRE(school.submit_connect_form("5", "right-id", "right-secret", "right-key", "").status == 303);
     REQUIRE(school.staff_browser
                 .post("/admin/students",
-                    {{"csrf", school.csrf}, {"once", base::to_string(base::new_uuid())},
+                    {{"csrf", school.csrf}, {"nonce", base::to_string(base::new_uuid())},
                         {"email", "boris+b@example.net"}, {"first_name", ""}, {"last_name", ""},
                         {"stepik_user_id", ""}, {"boom_code", "777777777"}, {"locale", "en"}})
                 .status == 303);

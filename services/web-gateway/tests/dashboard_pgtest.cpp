@@ -72,10 +72,10 @@ TEST_CASE("the dashboard shows each lesson's state, the reason and the next step
     CHECK(has(hello, "href=\"/lessons/501\""));
     CHECK_FALSE(has(hello, "<p")); // there is nothing more to say
     const auto loops = lesson_html(page, 502);
-    CHECK(has(loops, "data-state=\"moving\""));
+    CHECK(has(loops, "data-state=\"warning\""));
     CHECK(has(loops, "The video for “Loops” is unlocking now."));
     const auto theory = lesson_html(page, 503);
-    CHECK(has(theory, "data-state=\"moving\""));
+    CHECK(has(theory, "data-state=\"warning\""));
     CHECK(has(theory, "unlocks together with “Loops”"));
     CHECK_FALSE(has(theory, "Pass “Loops”")); // it is passed and in progress
     const auto tasks = lesson_html(page, 504);
@@ -619,7 +619,7 @@ TEST_CASE("students see their own courses and nobody else's")
         " values ('shop', '" +
         boris.id + "', 5, now())");
     const auto bought = boris.get("/dashboard");
-    CHECK(has(lesson_html(bought, 504), "data-state=\"moving\""));
+    CHECK(has(lesson_html(bought, 504), "data-state=\"warning\""));
     CHECK_FALSE(bought.contains("You are not enrolled"));
 }
 

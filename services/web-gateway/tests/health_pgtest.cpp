@@ -188,7 +188,7 @@ TEST_CASE("operators pause Boomstream updates, and everybody sees when, by whom 
             200);
     school.gateway.sql("insert into fixture.v_waiting_calls values (5, 3, 1, 0)");
     const auto form = [&](const std::string& action) {
-        return fields{{"csrf", school.browser.csrf()}, {"what", action}, {"reason", "they move"}};
+        return fields{{"csrf", school.browser.csrf()}, {"intent", action}, {"reason", "they move"}};
     };
     CHECK(school.browser.post("/admin/problems/write-pause", form("pause")).header("Location") ==
           "/admin/problems?done=writes");
@@ -234,7 +234,7 @@ TEST_CASE("an author can import or ignore external buyers only for their own stu
     const auto csrf = page.hidden_field("csrf");
     school.browser.post(
         "/admin/problems/external-buyers", {{"csrf", csrf}, {"course", "5"}, {"resolution", "keep"},
-                                               {"what", "take"}, {"reason", "paid before"}});
+                                               {"intent", "take"}, {"reason", "paid before"}});
     // The other account is none of this author's.
     CHECK(school.gateway.count_events("buyer_import_requested") == 1);
     const auto event = school.gateway.last_event("buyer_import_requested");
@@ -317,11 +317,11 @@ TEST_CASE("authorized staff retry all grants of a cause, with a reason")
     CHECK(school.gateway.last_audit().at("/reason") == "the account is there now");
 
     const auto audit = school.browser.post("/admin/problems/audits",
-        {{"csrf", csrf}, {"course", "5"}, {"what", "look"}, {"reason", "to be sure"}});
+        {{"csrf", csrf}, {"course", "5"}, {"intent", "look"}, {"reason", "to be sure"}});
     CHECK(audit.header("Location") == "/admin/problems?done=audit");
     CHECK(school.gateway.last_event("audit_requested").at("/data/dry_run") == "true");
     school.browser.post("/admin/problems/audits",
-        {{"csrf", csrf}, {"course", "5"}, {"what", "repair"}, {"reason", "mend it"}});
+        {{"csrf", csrf}, {"course", "5"}, {"intent", "repair"}, {"reason", "mend it"}});
     CHECK(school.gateway.last_event("audit_requested").at("/data/dry_run") == "false");
 }
 
@@ -387,11 +387,11 @@ TEST_CASE("an author sees and fixes problems only in their own courses", "[with-
               .status == 404);
     CHECK(school.browser
               .post("/admin/problems/audits",
-                  {{"csrf", csrf}, {"course", "5"}, {"what", "look"}, {"reason", "mine"}})
+                  {{"csrf", csrf}, {"course", "5"}, {"intent", "look"}, {"reason", "mine"}})
               .status == 404);
     CHECK(school.browser
               .post("/admin/problems/dead-letters", {{"csrf", csrf}, {"queue", "boomstream-grant.passes"},
-                                                        {"do", "discard"}, {"reason", "mine"}})
+                                                        {"intent", "discard"}, {"reason", "mine"}})
               .status == 404);
     CHECK(school.gateway.database_snapshot() == before);
 
@@ -399,10 +399,10 @@ TEST_CASE("an author sees and fixes problems only in their own courses", "[with-
     school.gateway.sql(
         "insert into fixture.v_audit_findings (course_id, kind, buyers, since) values (6, 'buyers_missing', 2, now())");
     const auto alerted = school.browser.get("/admin/problems");
-    CHECK((alerted.contains("Compare and fix now</button>") && alerted.hidden_field("what") == "repair"));
+    CHECK((alerted.contains("Compare and fix now</button>") && alerted.hidden_field("intent") == "repair"));
     CHECK(school.browser
               .post("/admin/problems/audits",
-                  {{"csrf", csrf}, {"course", alerted.hidden_field("course")}, {"what", "repair"},
+                  {{"csrf", csrf}, {"course", alerted.hidden_field("course")}, {"intent", "repair"},
                       {"reason", alerted.hidden_field("reason")}})
               .status == 303);
 }

@@ -26,7 +26,8 @@ struct help_desk : classroom
 
     static fields with_form_tokens(test_browser& user_browser, fields more)
     {
-        more.insert(more.end(), {{"csrf", user_browser.csrf()}, {"once", base::to_string(base::new_uuid())}});
+        more.insert(
+            more.end(), {{"csrf", user_browser.csrf()}, {"nonce", base::to_string(base::new_uuid())}});
         return more;
     }
     page_response submit_form(test_browser& user_browser, const std::string& path, const fields& more)
@@ -230,7 +231,7 @@ TEST_CASE("a question shows what the student sees now, and the fix to those who 
     CHECK(offers(assistant, "Unlock lesson"));
     const auto shown = assistant.get("/admin/questions");
     fields unlock;
-    for (const auto* name : {"course", "lesson-504", "what", "reason"})
+    for (const auto* name : {"course", "lesson-504", "intent", "reason"})
         unlock.emplace_back(name, shown.hidden_field(name));
     CHECK(school.submit_form(assistant, "/admin/students/" + school.anna + "/lessons", unlock).status == 303);
 

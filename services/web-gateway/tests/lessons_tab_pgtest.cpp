@@ -35,7 +35,7 @@ TEST_CASE("a lesson's row has its video's title and status, and the button that 
     CHECK_THAT(school.row_of(502),
         Catch::Contains("badge bad") && Catch::Contains("\"BBBBBBBB\">Add to subscription"));
     // Nobody has earned it.
-    CHECK_THAT(school.row_of(503), Catch::Contains("badge moving") && Catch::Contains("Missing"));
+    CHECK_THAT(school.row_of(503), Catch::Contains("badge warning") && Catch::Contains("Missing"));
     CHECK_THAT(school.row_of(504), Catch::Contains("<td>Manually only</td>")); // inherited, so not bold
     const auto page = school.author.get("/admin/courses/5");
     CHECK(school.author.get("/admin/courses").contains("needs attention"));

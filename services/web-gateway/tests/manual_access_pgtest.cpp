@@ -46,8 +46,8 @@ struct author_fixture : classroom
 
     fields action_form(const std::string& action, const fields& more)
     {
-        fields out{{"csrf", clara.csrf()}, {"once", base::to_string(base::new_uuid())}, {"course", "5"},
-            {"what", action}, {"reason", "cheated, no trust"}};
+        fields out{{"csrf", clara.csrf()}, {"nonce", base::to_string(base::new_uuid())}, {"course", "5"},
+            {"intent", action}, {"reason", "cheated, no trust"}};
         out.insert(out.end(), more.begin(), more.end());
         return out;
     }
@@ -189,7 +189,7 @@ TEST_CASE("an author sees unenrolled students who still have access, and revokes
     CHECK(page.contains("This cannot be undone."));
     CHECK(page.contains("Anna"));
     CHECK(page.contains("Lock 2 lessons"));
-    fields form{{"csrf", school.clara.csrf()}, {"once", base::to_string(base::new_uuid())},
+    fields form{{"csrf", school.clara.csrf()}, {"nonce", base::to_string(base::new_uuid())},
         {"people", page.hidden_field("people")}, {"reason", "refunded"}};
     CHECK(school.clara.post("/admin/courses/5/former-students", form).status == 303);
     CHECK(school.clara.post("/admin/courses/5/former-students", form).status == 303);

@@ -18,7 +18,7 @@ struct merge_fixture : classroom
     static page_response restore_access(test_browser& by, const std::string& student)
     {
         return by.post("/admin/students/" + student + "/sign-in-link",
-            {{"csrf", by.csrf()}, {"once", base::to_string(base::new_uuid())}});
+            {{"csrf", by.csrf()}, {"nonce", base::to_string(base::new_uuid())}});
     }
     void enrol_in_course_6()
     {
@@ -146,7 +146,7 @@ TEST_CASE("two accounts are merged after a preview, and no unlocked lesson is lo
     CHECK(school.gateway.query_value("select email from accounts.users where id = '" + school.anna + "'") ==
           "anna@example.org");
 
-    const fields confirmed_form{{"csrf", clara.csrf()}, {"once", page.hidden_field("once")},
+    const fields confirmed_form{{"csrf", clara.csrf()}, {"nonce", page.hidden_field("nonce")},
         {"from", page.hidden_field("from")}, {"reason", "one person"}};
     school.gateway.sql(
         "insert into accounts.lesson_views (course_id, lesson_id, user_id, play_count) values (5, 501, '" +
@@ -186,7 +186,7 @@ TEST_CASE("an author loses access to an account once a used account is merged in
     merge_fixture school;
     auto clara = school.signed_in_browser("clara@example.net", "333333333");
     auto emil = school.signed_in_browser("emil@example.net", "555555555");
-    const fields nina{{"csrf", clara.csrf()}, {"once", base::to_string(base::new_uuid())},
+    const fields nina{{"csrf", clara.csrf()}, {"nonce", base::to_string(base::new_uuid())},
         {"email", "nina@example.net"}, {"first_name", "Nina"}, {"last_name", ""}, {"stepik_user_id", ""},
         {"boom_code", ""}, {"locale", "en"}};
     REQUIRE(clara.post("/admin/students", nina).status == 200);
@@ -196,7 +196,7 @@ TEST_CASE("an author loses access to an account once a used account is merged in
     CHECK(clara.get(page).contains("name=\"email\""));
     school.sign_in(); // Anna, to the other one
     const auto preview = emil.get(page + "/merge?from=anna%40example.org");
-    REQUIRE(emil.post(page + "/merge", {{"csrf", emil.csrf()}, {"once", preview.hidden_field("once")},
+    REQUIRE(emil.post(page + "/merge", {{"csrf", emil.csrf()}, {"nonce", preview.hidden_field("nonce")},
                                            {"from", preview.hidden_field("from")}, {"reason", "one person"}})
                 .status == 303);
     const auto change = clara.post(
@@ -208,7 +208,7 @@ TEST_CASE("an author cannot take over a student's account by merging")
 {
     merge_fixture school;
     auto clara = school.signed_in_browser("clara@example.net", "333333333");
-    const fields nina{{"csrf", clara.csrf()}, {"once", base::to_string(base::new_uuid())},
+    const fields nina{{"csrf", clara.csrf()}, {"nonce", base::to_string(base::new_uuid())},
         {"email", "nina@example.net"}, {"first_name", "Nina"}, {"last_name", ""}, {"stepik_user_id", ""},
         {"boom_code", ""}, {"locale", "en"}};
     REQUIRE(clara.post("/admin/students", nina).status == 200);

@@ -59,7 +59,7 @@ struct two_authors_fixture : site_with_providers
     {
         auto browser = new_browser();
         REQUIRE(browser.sign_in_by_link("bob@example.net").status == 303);
-        return browser.post(path, {{"csrf", browser.csrf()}, {"once", base::to_string(base::new_uuid())}});
+        return browser.post(path, {{"csrf", browser.csrf()}, {"nonce", base::to_string(base::new_uuid())}});
     }
     static std::string extract_after(const page_response& page, const std::string& before, std::size_t length)
     {

@@ -32,7 +32,7 @@ struct stale_session_fixture : classroom
 
     fields key_form()
     {
-        return {{"csrf", browser.csrf()}, {"once", once}, {"name", "marks & <more>"}, {"scope-me", "on"},
+        return {{"csrf", browser.csrf()}, {"nonce", once}, {"name", "marks & <more>"}, {"scope-me", "on"},
             {"days", "30"}};
     }
 
@@ -61,7 +61,7 @@ TEST_CASE("sign-in methods cannot be changed without a fresh sign-in")
     const auto csrf = school.browser.csrf();
     const auto before = school.gateway.database_snapshot();
     for (const auto& [target, form] : std::map<std::string, fields>{
-             {"/profile/api-keys", {{"once", school.once}, {"name", "x"}, {"scope-me", "on"}, {"days", ""}}},
+             {"/profile/api-keys", {{"nonce", school.once}, {"name", "x"}, {"scope-me", "on"}, {"days", ""}}},
              {"/profile/identities/google/unlink", {}},
              {"/profile/password",
                  {{"now", school.password}, {"password", "another one 12"}, {"again", "another one 12"}}},
@@ -98,9 +98,10 @@ TEST_CASE("a submitted form resumes after reauthentication")
     const auto back = school.browser.get("/login/resume");
     CHECK(back.contains("action=\"/profile/api-keys\""));
     CHECK(back.contains("value=\"marks &amp; &lt;more&gt;\""));
-    const auto created = school.browser.post("/profile/api-keys",
-        {{"csrf", back.hidden_field("csrf")}, {"once", back.hidden_field("once")}, {"name", "marks & <more>"},
-            {"scope-me", back.hidden_field("scope-me")}, {"days", back.hidden_field("days")}});
+    const auto created = school.browser.post(
+        "/profile/api-keys", {{"csrf", back.hidden_field("csrf")}, {"nonce", back.hidden_field("nonce")},
+                                 {"name", "marks & <more>"}, {"scope-me", back.hidden_field("scope-me")},
+                                 {"days", back.hidden_field("days")}});
     CHECK(created.status == 200);
     CHECK(school.gateway.query_value("select name from accounts.api_keys") == "marks & <more>");
     CHECK(school.browser.get("/login/resume").header("Location") == "/dashboard"); // once
@@ -130,7 +131,7 @@ TEST_CASE("a sign-in method change is reported at once, and changes soon after a
     const auto make_key = [&](const std::string& name) {
         const auto once = base::to_string(base::new_uuid());
         return school.browser
-            .post("/profile/api-keys", {{"csrf", school.browser.csrf()}, {"once", once}, {"name", name},
+            .post("/profile/api-keys", {{"csrf", school.browser.csrf()}, {"nonce", once}, {"name", name},
                                            {"scope-me", "on"}, {"days", ""}})
             .status;
     };

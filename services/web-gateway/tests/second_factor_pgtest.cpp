@@ -48,7 +48,7 @@ struct two_factor_fixture : classroom
     {
         const auto done = user_browser.post(
             "/profile/second-factor", {{"csrf", page.hidden_field("csrf")},
-                                          {"once", page.hidden_field("once")}, {"code", device.code()}});
+                                          {"nonce", page.hidden_field("nonce")}, {"code", device.code()}});
         INFO(done.text);
         REQUIRE(done.contains("Save your recovery codes"));
         return done.text.substr(done.text.find("<li><code>") + 10, 9);
@@ -76,7 +76,7 @@ TEST_CASE("an admin sets up a second factor, and is asked for it at each sign-in
     // It was scanned already.
     CHECK(phone.secret == authenticator(emil.get("/profile/second-factor?for=staff")).secret);
     const auto wrong = emil.post("/profile/second-factor",
-        {{"csrf", page.hidden_field("csrf")}, {"once", page.hidden_field("once")}, {"code", "000 000"}});
+        {{"csrf", page.hidden_field("csrf")}, {"nonce", page.hidden_field("nonce")}, {"code", "000 000"}});
     CHECK(wrong.status == 422);
     CHECK(wrong.contains("Incorrect code."));
     const auto spare = two_factor_fixture::enable_two_factor(emil, phone, wrong);
@@ -156,7 +156,7 @@ TEST_CASE("the bot's token or a stolen Telegram account gives no staff permissio
                   .header("Location") == "/login/reauthenticate");
         CHECK(thief
                   .post("/admin/students/" + school.anna + "/roles",
-                      {{"csrf", csrf}, {"what", "give"}, {"role", "admin"}})
+                      {{"csrf", csrf}, {"intent", "give"}, {"role", "admin"}})
                   .status == 303);
         CHECK(school.gateway.database_snapshot() == before);
     }
@@ -195,7 +195,7 @@ TEST_CASE("a second factor is disabled by its owner, and reset by an operator")
     const auto on = school.browser.get("/profile/second-factor");
     CHECK(on.contains("10 recovery codes left."));
     const auto renewed = school.browser.post("/profile/second-factor/codes",
-        {{"csrf", on.hidden_field("csrf")}, {"once", on.hidden_field("once")}});
+        {{"csrf", on.hidden_field("csrf")}, {"nonce", on.hidden_field("nonce")}});
     CHECK(renewed.contains("Save your recovery codes"));
     CHECK(school.gateway.count_rows("accounts.recovery_codes") == 10);
     CHECK(

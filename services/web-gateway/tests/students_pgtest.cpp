@@ -41,7 +41,7 @@ std::string new_idempotency_key()
 fields new_student_form(test_browser& browser, const std::string& email, const std::string& code = {},
     const std::string& stepik = {})
 {
-    return {{"csrf", browser.csrf()}, {"once", new_idempotency_key()}, {"email", email},
+    return {{"csrf", browser.csrf()}, {"nonce", new_idempotency_key()}, {"email", email},
         {"first_name", "Boris"}, {"last_name", "B"}, {"stepik_user_id", stepik}, {"boom_code", code},
         {"locale", "en"}};
 }
@@ -241,7 +241,7 @@ TEST_CASE("the student page shows everything, and unlocks and locks lessons with
     CHECK(tasks.contains("Unlock lesson"));
 
     const auto csrf = school.emil.csrf();
-    fields form{{"csrf", csrf}, {"once", new_idempotency_key()}, {"course", "5"}, {"what", "open"},
+    fields form{{"csrf", csrf}, {"nonce", new_idempotency_key()}, {"course", "5"}, {"intent", "open"},
         {"lesson-503", "on"}, {"lesson-504", "on"}};
     CHECK(school.emil.post(school.anna_page_path("/lessons"), form)
             .contains("Reason: this field is required."));
@@ -256,22 +256,22 @@ TEST_CASE("the student page shows everything, and unlocks and locks lessons with
     CHECK(school.emil.get(school.anna_page_path("?done=1")).contains("Access granted manually"));
     CHECK(school.emil.get(school.anna_page_path()).contains("emil@example.net, she was"));
     CHECK(school.emil.get(school.anna_page_path()).contains("she was &lt;ill&gt;"));
-    const fields only{{"csrf", csrf}, {"once", new_idempotency_key()}, {"course", "5"}, {"what", "open"},
+    const fields only{{"csrf", csrf}, {"nonce", new_idempotency_key()}, {"course", "5"}, {"intent", "open"},
         {"lesson-504", "on"}, {"reason", "x"}, {"confirmed", "on"}};
     CHECK(school.emil.post(school.anna_page_path("/lessons"), only).header("Location") ==
           school.anna_page_path("?done=1&course=5&lesson=504"));
 
-    const fields all{{"csrf", csrf}, {"once", new_idempotency_key()}, {"course", "5"}, {"what", "close"},
+    const fields all{{"csrf", csrf}, {"nonce", new_idempotency_key()}, {"course", "5"}, {"intent", "close"},
         {"all", "on"}, {"reason", "a mistake"}, {"confirmed", "on"}};
     CHECK(school.emil.post(school.anna_page_path("/lessons"), all).status == 303);
     CHECK(school.gateway.count_events("grant_revoke_requested") == 4);
     const auto before = school.gateway.database_snapshot();
-    const fields nothing{
-        {"csrf", csrf}, {"once", new_idempotency_key()}, {"course", "5"}, {"what", "open"}, {"reason", "x"}};
+    const fields nothing{{"csrf", csrf}, {"nonce", new_idempotency_key()}, {"course", "5"},
+        {"intent", "open"}, {"reason", "x"}};
     CHECK(school.emil.post(school.anna_page_path("/lessons"), nothing)
             .contains("Lesson: this field is required."));
-    const fields strange{{"csrf", csrf}, {"once", new_idempotency_key()}, {"course", "5"}, {"what", "open"},
-        {"lesson-7", "on"}, {"reason", "x"}};
+    const fields strange{{"csrf", csrf}, {"nonce", new_idempotency_key()}, {"course", "5"},
+        {"intent", "open"}, {"lesson-7", "on"}, {"reason", "x"}};
     CHECK(school.emil.post(school.anna_page_path("/lessons"), strange).status == 404);
     CHECK(school.gateway.database_snapshot() == before);
 }
@@ -383,7 +383,7 @@ TEST_CASE("student details and the access code are changed with a reason")
     CHECK(id("telegram_id", "").status == 303);
     CHECK(school.gateway.count_rows("accounts.sessions where signed_in_by = 'mini_app'") == 0);
 
-    const fields form{{"csrf", csrf}, {"once", new_idempotency_key()}, {"reason", "it was seen by others"}};
+    const fields form{{"csrf", csrf}, {"nonce", new_idempotency_key()}, {"reason", "it was seen by others"}};
     const auto created = school.emil.post(school.anna_page_path("/rotate-code"), form);
     const auto at = created.text.find("class=\"code\">");
     REQUIRE(at != std::string::npos);
@@ -400,7 +400,7 @@ TEST_CASE("an admin gives roles and takes them away with a reason, but never the
     students_fixture school;
     const auto set_role = [&](test_browser& browser, const std::string& path, const std::string& action,
                               const std::string& role, const std::string& course = {}) {
-        return browser.post(path, {{"csrf", browser.csrf()}, {"what", action}, {"role", role},
+        return browser.post(path, {{"csrf", browser.csrf()}, {"intent", action}, {"role", role},
                                       {"course_id", course}, {"reason", "she teaches now"}});
     };
     const auto hers = school.anna_page_path("/roles");
@@ -419,7 +419,7 @@ TEST_CASE("an admin gives roles and takes them away with a reason, but never the
     CHECK(set_role(school.clara, hers, "give", "author", "5").status == 403);
     CHECK(school.gateway.database_snapshot() == snapshot);
     CHECK(school.emil
-              .post(hers, {{"csrf", school.emil.csrf()}, {"what", "take"}, {"role", "author"},
+              .post(hers, {{"csrf", school.emil.csrf()}, {"intent", "take"}, {"role", "author"},
                               {"course_id", "5"}, {"reason", ""}})
               .status == 303); // a page needs no reason
     CHECK(school.gateway.last_audit().at("/action") == "role.remove");
@@ -486,7 +486,7 @@ TEST_CASE(
     const auto before = school.gateway.database_snapshot();
     CHECK(school.clara
               .post(school.anna_page_path("/rotate-code"),
-                  {{"csrf", csrf}, {"once", new_idempotency_key()}, {"reason", "x"}})
+                  {{"csrf", csrf}, {"nonce", new_idempotency_key()}, {"reason", "x"}})
               .status == 403);
     CHECK(school.clara
               .post(school.anna_page_path("/account"),
@@ -496,7 +496,7 @@ TEST_CASE(
     CHECK(school.gateway.database_snapshot() == before);
     CHECK(school.clara
               .post(school.anna_page_path("/lessons"),
-                  {{"csrf", csrf}, {"once", new_idempotency_key()}, {"course", "5"}, {"what", "open"},
+                  {{"csrf", csrf}, {"nonce", new_idempotency_key()}, {"course", "5"}, {"intent", "open"},
                       {"lesson-504", "on"}, {"reason", "x"}})
               .status == 303);
 
@@ -518,7 +518,7 @@ TEST_CASE(
     CHECK(school.clara.get("/admin/students").contains(path));
     CHECK(school.clara.get(path).contains("Reset access code"));
     const auto created = school.clara.post(
-        path + "/rotate-code", {{"csrf", csrf}, {"once", new_idempotency_key()}, {"reason", "lost"}});
+        path + "/rotate-code", {{"csrf", csrf}, {"nonce", new_idempotency_key()}, {"reason", "lost"}});
     CHECK(created.status == 200);
     const auto change = [&](const std::string& name, const std::string& value) {
         return school.clara.post(path + "/account", {{"csrf", csrf}, {name, value}, {"reason", "a slip"}})
@@ -545,7 +545,7 @@ TEST_CASE(
         school.gateway.call("PUT", "/v1/users/" + boris + "/roles", R"({"role": "support"})").status == 200);
     CHECK(school.clara
               .post(path + "/rotate-code",
-                  {{"csrf", csrf}, {"once", new_idempotency_key()}, {"reason", "lost"}})
+                  {{"csrf", csrf}, {"nonce", new_idempotency_key()}, {"reason", "lost"}})
               .status == 403);
 }
 
@@ -561,8 +561,8 @@ TEST_CASE("another course's author sees nothing of a student")
     for (const auto* course : {"5", "6"})
         CHECK(school.clara
                   .post(school.anna_page_path("/lessons"),
-                      {{"csrf", csrf}, {"once", new_idempotency_key()}, {"course", course}, {"what", "open"},
-                          {"all", "on"}, {"reason", "x"}})
+                      {{"csrf", csrf}, {"nonce", new_idempotency_key()}, {"course", course},
+                          {"intent", "open"}, {"all", "on"}, {"reason", "x"}})
                   .status == 404);
     CHECK(school.gateway.database_snapshot() == before);
 }

@@ -22,7 +22,7 @@ struct team_fixture : classroom
     }
     static fields with_idempotency_key(fields form = {})
     {
-        form.emplace_back("once", base::to_string(base::new_uuid()));
+        form.emplace_back("nonce", base::to_string(base::new_uuid()));
         return form;
     }
     std::string invite(const fields& checkboxes)
@@ -70,7 +70,7 @@ TEST_CASE("a link lets one person apply, and permissions begin when the owner co
     const auto id = school.gateway.call("GET", "/v1/courses/5/team").at("/invitations/0/id");
     const auto decide = [&] {
         return school.submit_form(
-            school.owner, "/admin/courses/5/team/invitations/" + id, {{"what", "confirm"}});
+            school.owner, "/admin/courses/5/team/invitations/" + id, {{"intent", "confirm"}});
     };
     CHECK(decide().header("Location").ends_with("done=nothing"));
     CHECK(test_browser(school.gateway).get(link).header("Location").starts_with("/login?next="));
@@ -99,11 +99,11 @@ TEST_CASE("a link lets one person apply, and permissions begin when the owner co
     CHECK(school.stored_permissions() == "5{students}");
     school.assign_role(school.clara, R"({"role": "author", "course_id": 5})");
     school.submit_form(school.owner, "/admin/courses/5/team/members/" + school.olga,
-        {{"what", "save"}, {"right-course", "on"}});
+        {{"intent", "save"}, {"right-course", "on"}});
     CHECK(school.stored_permissions() == "5{course}");
     CHECK(school
               .submit_form(school.owner, "/admin/courses/5/team/members/" + school.anna,
-                  {{"what", "save"}, {"right-course", "on"}})
+                  {{"intent", "save"}, {"right-course", "on"}})
               .status == 404);
 
     const auto offered = school.curator.get("/profile/api-keys");

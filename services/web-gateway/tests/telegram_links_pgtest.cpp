@@ -241,12 +241,12 @@ TEST_CASE("an author can invite a student whom they created, until the student s
     const auto page = "/admin/students/" + nina;
     const auto invite = [&](test_browser& browser, const std::string& student) {
         return browser.post("/admin/students/" + student + "/invitation",
-            {{"csrf", browser.csrf()}, {"once", base::to_string(base::new_uuid())}});
+            {{"csrf", browser.csrf()}, {"nonce", base::to_string(base::new_uuid())}});
     };
     CHECK(author.get(page).contains("Invite to Telegram bot"));
     CHECK_FALSE(author.get("/admin/students/" + school.anna).contains("Invite to Telegram bot"));
     CHECK(invite(author, school.anna).status == 403); // not created by the author
-    const fields form{{"csrf", author.csrf()}, {"once", base::to_string(base::new_uuid())}};
+    const fields form{{"csrf", author.csrf()}, {"nonce", base::to_string(base::new_uuid())}};
     const auto shown = author.post(page + "/invitation", form);
     CHECK(shown.header("Cache-Control") == "no-store");
     const auto token = extract_link_token(shown);

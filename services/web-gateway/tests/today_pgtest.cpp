@@ -129,7 +129,7 @@ TEST_CASE("an alert names its lesson, is critical once the video is earned, and 
                        " select 5, boom_media, 'missing' from catalog.lesson_media where lesson_id = 501");
     const auto warning = load();
     CHECK(warning.contains("<b>The video of “Hello” is missing</b>"));
-    CHECK(warning.contains("Health <span class=\"badge moving\">1</span>"));
+    CHECK(warning.contains("Health <span class=\"badge warning\">1</span>"));
     CHECK_FALSE(warning.contains("alert bad\" id=\"video_missing"));
 
     school.gateway.sql("update access.media set earned_count = 7");

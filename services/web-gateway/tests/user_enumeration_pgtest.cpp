@@ -141,7 +141,7 @@ struct enumeration_fixture : classroom
             run_probe(p);
         record_response(
             "the form", author.post("/admin/students",
-                            {{"csrf", author.csrf()}, {"once", base::to_string(base::new_uuid())},
+                            {{"csrf", author.csrf()}, {"nonce", base::to_string(base::new_uuid())},
                                 {"email", "h5@example.org"}, {"first_name", ""}, {"last_name", ""},
                                 {"stepik_user_id", "915"}, {"boom_code", ""}, {"locale", "en"}}));
         record_response("the account's form",

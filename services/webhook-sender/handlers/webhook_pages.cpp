@@ -66,7 +66,7 @@ badge badge_of(delivery_state state)
 {
     switch (state) {
     case delivery_state::waiting:
-        return {msg("pending"), "moving"};
+        return {msg("pending"), "warning"};
     case delivery_state::delivered:
         return {msg("delivered"), "open"};
     case delivery_state::abandoned:
@@ -186,7 +186,7 @@ async::task<http::response> render_webhook_list(const context& ctx, const visito
     data["none"] = found.empty();
     data["form_first"] = found.empty() || !error.empty();
     data["shows_owners"] = rights_of(viewer).changes_all;
-    data["once"] = base::to_string(base::new_uuid());
+    data["nonce"] = base::to_string(base::new_uuid());
     data["confirmation"] = confirmation;
     data["error"] = error;
     co_return render_page(ctx, viewer, "webhooks", data, error.empty() ? 200 : 422);
@@ -324,7 +324,7 @@ async::task<http::response> render_webhook(const context& ctx, http::request& re
         data["older"] = webhook_path(id) + "?before=" + std::to_string(found.back().delivery_id) +
                         (state ? "&state=" + std::string(base::api_name_of(*state)) : "");
     data["today"] = format_iso_date(base::now(), reader_of(viewer));
-    data["once"] = base::to_string(base::new_uuid());
+    data["nonce"] = base::to_string(base::new_uuid());
     data["confirmation"] = completed_action ? confirmation_message(tr, *completed_action) : std::string();
     data["error"] = error;
     co_return render_page(ctx, viewer, "webhook", data, error.empty() ? 200 : 422);

@@ -150,7 +150,7 @@ public:
     std::string create_on_page()
     {
         const auto response = gateway.post(clara, "/admin/webhooks",
-            {{"once", new_idempotency_key()}, {"url", endpoint.url()}, {"course", "5"},
+            {{"nonce", new_idempotency_key()}, {"url", endpoint.url()}, {"course", "5"},
                 {"type-lesson_passed", "on"}});
         INFO(response.text);
         REQUIRE(response.status == 200);

@@ -255,7 +255,7 @@ TEST_CASE(
     "an author makes, pauses, tests and deletes a webhook; its secret is shown once and can be replaced")
 {
     webhook_fixture fixture;
-    auto params = testkit::fake_gateway::fields{{"once", webhook_fixture::new_idempotency_key()},
+    auto params = testkit::fake_gateway::fields{{"nonce", webhook_fixture::new_idempotency_key()},
         {"url", "gopher://x"}, {"course", "5"}, {"type-lesson_passed", "on"}};
     const auto wrong = fixture.gateway.post(fixture.clara, "/admin/webhooks", params);
     CHECK(wrong.status == 422);
@@ -277,7 +277,7 @@ TEST_CASE(
         CHECK(fixture.gateway.post(fixture.clara, path + "/orders", {{"command", action}}).status == 303);
     };
     const auto replaced = fixture.gateway.post(
-        fixture.clara, path + "/secret", {{"once", webhook_fixture::new_idempotency_key()}});
+        fixture.clara, path + "/secret", {{"nonce", webhook_fixture::new_idempotency_key()}});
     const auto newer = replaced.text.substr(replaced.text.find("whsec_"), 50);
     CHECK(newer != secret);
     command("test");
@@ -319,7 +319,7 @@ TEST_CASE("a webhook covers only courses that its owner may edit, and is private
     CHECK(fixture.gateway.post(emil, path + "/orders", {{"command", "delete"}}).status == 404);
     CHECK(fixture.gateway
               .post(emil, "/admin/webhooks",
-                  {{"once", webhook_fixture::new_idempotency_key()}, {"url", fixture.endpoint.url()},
+                  {{"nonce", webhook_fixture::new_idempotency_key()}, {"url", fixture.endpoint.url()},
                       {"course", "5"}, {"type-lesson_passed", "on"}})
               .status == 404);
     CHECK(fixture.count_rows("webhooks.webhooks") == 1);
@@ -352,7 +352,7 @@ TEST_CASE("webhooks per user are limited, and deliveries are purged after 30 day
     CHECK(fixture.call_api("POST", "/v1/webhooks", params).error_summary() == "409 too_many_webhooks url");
     CHECK(
         page_contains(fixture.gateway.post(fixture.clara, "/admin/webhooks",
-                          {{"once", webhook_fixture::new_idempotency_key()}, {"url", fixture.endpoint.url()},
+                          {{"nonce", webhook_fixture::new_idempotency_key()}, {"url", fixture.endpoint.url()},
                               {"course", "5"}, {"type-lesson_passed", "on"}}),
             "You have reached the webhook limit"));
     const auto page = fixture.call_api("GET", "/v1/webhooks?limit=15").body;
@@ -403,7 +403,7 @@ TEST_CASE("a member's webhook has a preset and contacts of students only, and go
     const auto member = testkit::team_member(fixture, 5, {"exports", "students"});
     const auto make = [&](const std::string& preset) {
         return fixture.gateway.post(member, "/admin/webhooks",
-            {{"once", webhook_fixture::new_idempotency_key()}, {"url", fixture.endpoint.url()},
+            {{"nonce", webhook_fixture::new_idempotency_key()}, {"url", fixture.endpoint.url()},
                 {"course", "5"}, {preset, "on"}, {"includes_contact_details", "on"}});
     };
     CHECK_FALSE(page_contains(fixture.gateway.get(member, "/admin/webhooks"), "order_paid"));

@@ -46,7 +46,7 @@ select s.module_id, s.module_title, s.lesson_id, s.lesson_title, p.passed, p.ste
 STATE_LABELS = {  # state, label, reason, action
     "confirmed": ("open", "unlocked", "The video for “{lesson}” is unlocked.", ""),
     "requested": (
-        "moving",
+        "warning",
         "unlocking",
         "The video for “{lesson}” is unlocking now.",
         "Reload the page in a minute.",
@@ -141,7 +141,7 @@ def read_course(user, course):
             if "next" not in out:
                 out["next"] = lesson
                 module["unfolded"] = True
-        if state == "moving":
+        if state == "warning":
             out["card"] = lesson
         for counted in (out, module):
             counted["passed"] += bool(row["passed"])

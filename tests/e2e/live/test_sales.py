@@ -26,7 +26,7 @@ def post_order(person, product, payment_method, **fields):
         f"/shop/{product}/order",
         {
             "csrf": csrf,
-            "once": str(uuid.uuid4()),
+            "nonce": str(uuid.uuid4()),
             "payment_method": payment_method,
             "email": person.email,
             **fields,

@@ -119,7 +119,7 @@ def requests_of(owner, post, channel, draft):
         "member-decisions": {"is_managed": True, "telegram_id": 7},
         "decisions": {"decision": "retry"},
         "{placement}": {"decision": "retry"},
-        "/admin/posts/{id}": {**form, "do": "save"},
+        "/admin/posts/{id}": {**form, "intent": "save"},
         "/admin/posts/{id}/copy": {"copy_id": str(uuid.uuid4())},
         "/admin/posts/{id}/picture": {"remove": "yes"},
         "PUT /v1/posts/{id}/picture": {"picture": base64.b64encode(png(8, 8)).decode()},
@@ -300,7 +300,7 @@ def test_images_are_bounded_in_size_and_number(school, owner, show):
 def test_new_post_refuses_the_nil_id_and_an_overlong_text(owner, show):
     url, form = post_form(owner, f"/admin/posts/new?kind=show&id={show['show_id']}")
     assert (
-        owner("POST", f"/admin/posts/{uuid.UUID(int=0)}", {**form, "do": "save"})[0] == 404
+        owner("POST", f"/admin/posts/{uuid.UUID(int=0)}", {**form, "intent": "save"})[0] == 404
     )  # unsaved posts have this id
     assert "Shorten it" in owner("POST", url, {**form, "text1": "{{price}}" * 850})[1]
 

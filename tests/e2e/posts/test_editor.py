@@ -41,8 +41,8 @@ def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channe
     world, author = school.world, seller(school)
     url, fields = new_form(author, show)
     api = url.replace("/admin", "/v1")
-    fields.update({"when": "at", "send_at": in_hours(20)[:16], "time_zone": "UTC", "do": "approve"})
-    assert ": 422" in expect_rejection(lambda: author.get(url, {**fields, "do": "preview", "ad_label": "x" * 201}))
+    fields.update({"when": "at", "send_at": in_hours(20)[:16], "time_zone": "UTC", "intent": "approve"})
+    assert ": 422" in expect_rejection(lambda: author.get(url, {**fields, "intent": "preview", "ad_label": "x" * 201}))
     assert "хотя бы один канал" in expect_rejection(lambda: author.get(url, fields))
     fields[f"channel.{channel}"] = "on"
     for changed, text in (
@@ -62,7 +62,7 @@ def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channe
     assert world.sql("select approved_facts->'prices' from posts.posts where post_id = %s", post["post_id"]) == [
         ({"RUB": 50000},)
     ]
-    assert "В пределах суток" in author.get(new_form(author, show)[0], {**fields, "do": "preview"})
+    assert "В пределах суток" in author.get(new_form(author, show)[0], {**fields, "intent": "preview"})
 
     assert world.gateway("PATCH", api, {"revision": 1})["state"] == "approved"  # nothing has changed
     page = author.send(url, url, do="save", asks_reapproval="on", text1=PLAIN + "\nБыло 700 ₽")
@@ -98,7 +98,7 @@ def test_plain_post_arrives_as_it_was_written(school):
     fields = {name: value for name, value in fields.items() if not name.startswith("channel.")}
     words = "Уже сегодня бесплатный вебинар по Python 3! 👩\u200d💻 ❤\ufe0f __init__, a**b + c**d\n"
     text = words + "[Вопросы](https://example.org/a_b)\n```python\nprint(2**3 + 4**2)\n```"
-    author.get(url, {**fields, "text1": text, "when": "now", "do": "approve", f"channel.{channel}": "on"})
+    author.get(url, {**fields, "text1": text, "when": "now", "intent": "approve", f"channel.{channel}": "on"})
     (message,) = eventually(120, "the post is out", lambda: posts_in(school, chat))
     assert message["text"] == words + "Вопросы\nprint(2**3 + 4**2)" and "reply_markup" not in message
     assert [entity["type"] for entity in message["entities"]] == ["text_link", "pre"]
@@ -117,7 +117,7 @@ def test_post_after_the_start_of_its_event(school, show, ends_in, text):
     on_sale = "select 1 from billing.v_storefront where product_id = %s", show["ticket_types"][0]["ticket_type_id"]
     eventually(120, "billing knows the end", lambda: bool(school.world.sql(*on_sale)) == (ends_in > 0))
     url, fields = new_form(author, show)
-    author.get(url, {**fields, "text1": text, "when": "now", "do": "approve", f"channel.{channel}": "on"})
+    author.get(url, {**fields, "text1": text, "when": "now", "intent": "approve", f"channel.{channel}": "on"})
     assert eventually(120, "the post is out", lambda: posts_in(school, chat))[0]["text"] == text
 
 
@@ -127,7 +127,7 @@ def test_scheduling_across_clock_changes(school, channel):
     url, fields = parse_form(author.get(f"/admin/posts/new?kind=course&id={COURSE}"))
     days = (datetime.date.today() + datetime.timedelta(days=n) for n in range(-7, 365))
     sundays = {day.month: day for day in days if day.isoweekday() == 7 and day.day > 24}  # of each month, the later one
-    fields.update({"when": "at", "time_zone": "Europe/Berlin", "do": "save", f"channel.{channel}": "on"})
+    fields.update({"when": "at", "time_zone": "Europe/Berlin", "intent": "save", f"channel.{channel}": "on"})
     assert "Такого времени нет" in expect_rejection(
         lambda: author.get(url, {**fields, "send_at": f"{sundays[3]}T02:30"})
     )
@@ -203,13 +203,13 @@ def test_other_authors_and_team_members_stay_within_their_rights(school, show, c
         (post["path"], None),
         (f"{post['path']}/cancel", {}),
         (f"{post['path']}/copy", {"copy_id": str(uuid.uuid4())}),
-        *((path, {**fields, "do": action}) for path in (post["path"], url) for action in ("preview", "approve")),
+        *((path, {**fields, "intent": action}) for path in (post["path"], url) for action in ("preview", "approve")),
     ):
         assert ": 404" in expect_rejection(
             lambda: rival.get(path, sent if sent is None else {**sent, "csrf": csrf})
         ), path
     assert "снято с продажи" in expect_rejection(
-        lambda: rival.get(url, {**fields, "course_id": "371", "do": "save", "csrf": csrf})
+        lambda: rival.get(url, {**fields, "course_id": "371", "intent": "save", "csrf": csrf})
     )
 
     _, foreign = connect_channel(school, course=372, title="Чужой канал")

@@ -121,9 +121,9 @@ def test_scanner_link_finds_names_and_undoes_only_its_own_check_ins(school):
     for typed, is_found in (("sokolova", True), (str(number), True), (maria.email, False), (maria.email[:12], False)):
         assert ("Мария Соколова" in helper.send(front, front, code=typed)) == is_found, typed
 
-    page = helper.get(front, {"csrf": "", "once": str(uuid.uuid4()), "number": number})
+    page = helper.get(front, {"csrf": "", "nonce": str(uuid.uuid4()), "number": number})
     assert 'data-verdict="in"' in page
-    own = re.search(r'id="undo".*?name="once" value="(.*?)"', page, re.S)[1]
+    own = re.search(r'id="undo".*?name="nonce" value="(.*?)"', page, re.S)[1]
     manual = {"is_admitted": False, "number": number, "scanned_at": scan("")["scanned_at"]}
     assert upload_scans(
         world,
@@ -132,7 +132,7 @@ def test_scanner_link_finds_names_and_undoes_only_its_own_check_ins(school):
         {**manual, "scan_id": str(uuid.uuid4())},
         {**manual, "scan_id": str(uuid.uuid4()), "number": number + 1000},
     ) == ["undone", "duplicate", "unknown"]
-    assert "Прошли 0 из 1" in helper.get(front, {"csrf": "", "once": own, "number": number, "undo": "yes"})
+    assert "Прошли 0 из 1" in helper.get(front, {"csrf": "", "nonce": own, "number": number, "undo": "yes"})
     assert upload_scans(world, front, {**manual, "scan_id": own, "is_admitted": True}) == ["undone"]
 
     code = re.search(r"/T/([0-9A-Z]+)", maria.get("/tickets"))[1]

@@ -32,7 +32,7 @@ class Group:
         csrf = re.search(r'name="csrf" value="([^"]+)"', person.get("/purchases"))[1]
         page = person.get(
             f"/shop/{product}/order",
-            {"csrf": csrf, "once": str(uuid.uuid4()), "payment_method": payment_method, "email": person.email, **more},
+            {"csrf": csrf, "nonce": str(uuid.uuid4()), "payment_method": payment_method, "email": person.email, **more},
         )
         order = re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
         eventually(120, "the provider has the payment", lambda: self.payment(order))

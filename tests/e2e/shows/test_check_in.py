@@ -125,7 +125,7 @@ def test_check_in_without_javascript(school, link, codes, earlier_check_ins):
     helper.cookies.clear()
     form = {
         "csrf": "",
-        "once": re.search(r'name="once" value="(.*?)"', helper.get(link))[1],
+        "nonce": re.search(r'name="nonce" value="(.*?)"', helper.get(link))[1],
         "code": f"HTTPS://SCHOOL.EXAMPLE/T/{code}".translate(RUSSIAN_KEYS),
     }
     for _ in ("sent", "reloaded"):

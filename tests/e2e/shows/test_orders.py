@@ -156,7 +156,7 @@ def test_refund_that_the_provider_refuses_frees_the_seat(school):
         == [(2,)],
     )
     path = f"/admin/sales/orders/{order}"
-    seller(school).send(path, f"{path}/returned", what="again")
+    seller(school).send(path, f"{path}/returned", intent="again")
     eventually(
         120,
         "the second try returns the money",

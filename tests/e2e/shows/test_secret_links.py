@@ -81,7 +81,7 @@ class Owner:
                 return create_transfer_link(self.person, self.buy_ticket())
             case "/ticket-calendar/":
                 self.buy_ticket()
-                return self.person.send("/tickets", "/ticket-calendar", what="renew")
+                return self.person.send("/tickets", "/ticket-calendar", intent="renew")
             case "/T/":
                 self.buy_ticket()
                 return self.person.get("/tickets")

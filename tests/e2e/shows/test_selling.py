@@ -142,7 +142,7 @@ def test_changes_and_cancellation_reach_buyers_and_the_waitlist(school):
         120, "the refused refund is listed", lambda: re.search(r"/admin/sales/orders/[0-9a-f-]{36}", author.get(cancel))
     )[0]
     world.control("PUT", "/settings", {"yookassa_refunds": "succeeded"})
-    author.send(order, f"{order}/returned", what="again")
+    author.send(order, f"{order}/returned", intent="again")
     eventually(120, "the money is back", lambda: "Возвращено заказов: 1 из 1" in author.get(cancel))
     eventually(120, "the buyer hears of the cancellation", lambda: (buyer.id, 2) in notifications(world, show))
     assert max(sequence for _, sequence in notifications(world, show)) == 2

@@ -142,7 +142,7 @@ def calendar_versions(school, anna, night, ticket_id):
     """The ticket's file, and the person's calendar before a move, after it and after the cancellation with its
     refund."""
     world = school.world
-    url = re.search(r"/ticket-calendar/\w+/events\.ics", anna.send("/tickets", "/ticket-calendar", what="renew"))[0]
+    url = re.search(r"/ticket-calendar/\w+/events\.ics", anna.send("/tickets", "/ticket-calendar", intent="renew"))[0]
     versions = [fetch(world, f"/T/{code_of(anna, ticket_id)}/event.ics")[2], fetch(world, url)[2]]
     update_show(school, night, starts_at=daylight_saving_change()[0].replace("T00:", "T01:"))
     assert "02:30 (Берлин, UTC+1)" in anna.get("/tickets")
@@ -150,9 +150,9 @@ def calendar_versions(school, anna, night, ticket_id):
     world.gateway("POST", f"/v1/shows/{night['show_id']}/cancellation", {"refund": True})
     versions.append(fetch(world, url)[2])
     assert not re.search(rb"[0-9A-Z]{60}|meet\.example", b"".join(versions).replace(b"\r\n ", b""))
-    newer = re.search(r"/ticket-calendar/\w+/events\.ics", anna.send("/tickets", "/ticket-calendar", what="renew"))[0]
+    newer = re.search(r"/ticket-calendar/\w+/events\.ics", anna.send("/tickets", "/ticket-calendar", intent="renew"))[0]
     assert [fetch(world, one)[0] for one in (url, newer)] == [404, 200]
-    anna.send("/tickets", "/ticket-calendar", what="off")
+    anna.send("/tickets", "/ticket-calendar", intent="off")
     assert fetch(world, newer)[0] == 404
     return [version.decode() for version in versions], url.split("/")[2]
 

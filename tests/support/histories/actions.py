@@ -174,7 +174,7 @@ def decide(school, student, lesson, decision):
     require_listed(lesson)
     require(lesson.video and not lesson.course.has_expired and student.is_linked)  # else the form does not offer it
     require(decision != "open" or lesson.course not in student.closed_courses)
-    fields = {"course": lesson.course.id, f"lesson-{lesson.id}": "on", "what": decision, "reason": "a test"}
+    fields = {"course": lesson.course.id, f"lesson-{lesson.id}": "on", "intent": decision, "reason": "a test"}
     school.submit(f"/admin/students/{student.user_id}/lessons", once=uuid.uuid4(), **fields)
     access.manual = {"open": True, "close": False, "reset": None}[decision]
     if decision != "open":

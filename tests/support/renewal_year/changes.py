@@ -136,7 +136,7 @@ def lock_lessons(year, s):
 
     def decide(what):
         for course, lesson in map(year.shop.lessons.get, sorted(parts)):
-            fields = {"course": course, f"lesson-{lesson}": "on", "what": what, "reason": "a test"}
+            fields = {"course": course, f"lesson-{lesson}": "on", "intent": what, "reason": "a test"}
             year.shop.submit(f"/admin/students/{s.user_id}/lessons", once=uuid.uuid4(), **fields)
         for part in parts:
             year.shop.hurry(f"“{what}” holds for {s}", lambda: what == "reset" or not year.shop.can_watch(s, part))

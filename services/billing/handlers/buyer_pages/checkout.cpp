@@ -192,7 +192,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
     auto form = site::submitted_form(request);
     // Absent if the buyer has clicked "Apply" for a promo code, and not "Buy".
     const auto option = form.text_if_sent("payment_method");
-    const auto nonce = option ? form.text("once") : form.text_or("once", "");
+    const auto nonce = option ? form.text("nonce") : form.text_or("nonce", "");
     // The unlock mode that the page showed; absent if the previous release rendered the page.
     const auto expected_unlock_mode = form.text_if_sent("unlock_mode");
     auto checkout = read_checkout_form(form);

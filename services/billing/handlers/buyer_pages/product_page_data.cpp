@@ -305,7 +305,7 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
         {"has_sale_ended", view.product.state == product_state::withdrawn ||
                                (view.is_off_sale && view.product.is_purchasable())},
         {"action", path_of_product(view.product.product_id) + "/order"},
-        {"once", base::to_string(base::new_uuid())}, {"in_app", is_in_mini_app(viewer)}};
+        {"nonce", base::to_string(base::new_uuid())}, {"in_app", is_in_mini_app(viewer)}};
     if (view.product.unlocks_lessons())
         data["to_videos"] = path_to_videos(view.product.contents);
     if (view.may_have_bought_in_telegram)

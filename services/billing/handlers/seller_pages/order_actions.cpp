@@ -164,7 +164,7 @@ async::task<http::response> handle_resolve_stuck_refund(
     auto form = site::submitted_form(request);
     const auto call = site::form_idempotency_key(viewer, request, form);
     const auto refund_id = site::validate_uuid(form.text("refund"), "refund");
-    const auto action = form.text("what");
+    const auto action = form.text("intent");
     const auto proof = form.text_or("proof", "");
     form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
@@ -186,7 +186,7 @@ async::task<http::response> handle_dispute(const context& ctx, http::request& re
 {
     auto form = site::submitted_form(request);
     const auto call = site::form_idempotency_key(viewer, request, form);
-    const auto action = form.text("what");
+    const auto action = form.text("intent");
     const auto id = site::validate_uuid(form.text("id"), "id"); // to open: a payment; to close: a dispute
     const auto amount = form.text_or("amount", "");
     const auto note = form.text_or("note", "");

@@ -363,7 +363,7 @@ async::task<http::response> render_order_page(const context& ctx, const visitor&
         {"is_test", order.is_test}, {"returned", format_refunded_items(presenter, order)},
         {"product_path", path_of_product_editor(order.product_id)}, {"code", order.code},
         {"orders_path", std::string(sales_path) + "/orders" + seller}, {"may_refund", details.may_refund},
-        {"may_give", details.may_give}, {"once", base::to_string(base::new_uuid())}};
+        {"may_give", details.may_give}, {"nonce", base::to_string(base::new_uuid())}};
     details.links.add_to(data, order.user_id, details.subscribed ? details.subscribed->email : order.email);
     if (!details.is_buyer_deleted && !order.is_complimentary &&
         rights_of(viewer, site::right::students).can_edit_any())

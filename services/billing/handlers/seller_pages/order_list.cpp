@@ -83,7 +83,7 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
 
     const shop_translator tr(ctx.pages, viewer);
     auto data = with_navigation_tabs({{"none", found.empty()}, {"given_to", params.gift_email},
-                                         {"once", base::to_string(base::new_uuid())}},
+                                         {"nonce", base::to_string(base::new_uuid())}},
         tr, shops, "/orders");
     add_form_error(data, params.form_error, {"email", "product"});
     data["is_search"] = params.product_id || params.state;
@@ -149,7 +149,7 @@ async::task<http::response> handle_gift_product(
     form_values.seller = form.text("seller");
     form_values.gift_email = form.text("email");
     form_values.gift_product_id = form.text("product");
-    const auto order_id = site::validate_uuid(form.text("once"), "once");
+    const auto order_id = site::validate_uuid(form.text("nonce"), "nonce");
     form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     auto body = [&](db::transaction& tx) {

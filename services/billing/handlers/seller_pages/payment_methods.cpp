@@ -62,7 +62,7 @@ std::string_view account_status_tone(const seller_account* account)
         return "";
     if (!account->last_error.empty())
         return "bad";
-    return account->mode.is_test ? "moving" : "open";
+    return account->mode.is_test ? "warning" : "open";
 }
 
 std::string account_status_label(const shop_translator& tr, const seller_account* account)
@@ -134,7 +134,7 @@ async::task<http::response> handle_resolve_discrepancy(
     const auto id = site::path_uuid(request, "id");
     auto form = site::submitted_form(request);
     const auto seller = form.text("seller");
-    const auto action = form.choice<resolution>("how");
+    const auto action = form.choice<resolution>("intent");
     form.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const auto path = co_await ctx.db.transact([&](db::transaction& tx) {

@@ -46,7 +46,7 @@ async::task<http::response> render_shop_setup(const context& ctx, const visitor&
     defaults.contact = viewer.email;
     const auto params = form_values.value_or(defaults);
     nlohmann::json data{{"seller_name", params.name}, {"contact", params.contact}, {"none", courses.empty()},
-        {"once", base::to_string(base::new_uuid())}};
+        {"nonce", base::to_string(base::new_uuid())}};
     if (item)
         data["item"] = base::to_string(*item);
     data["waits_for_owner"] = courses.empty() && !viewer.teams.empty();

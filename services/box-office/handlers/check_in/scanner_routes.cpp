@@ -52,7 +52,7 @@ struct scanner_form
 scanner_form parse_scanner_form(const http::request& request)
 {
     auto form = site::submitted_form(request);
-    const auto nonce = site::validate_uuid(form.text("once"), "once");
+    const auto nonce = site::validate_uuid(form.text("nonce"), "nonce");
     const auto code_text = form.text_or("code", "");
     const auto number = form.text_if_sent("number");
     scan out{.scan_id = nonce, .code = extract_ticket_code(code_text), .scanned_at = base::now()};
@@ -80,7 +80,7 @@ async::task<http::response> scanner_page(const context& ctx, http::request& requ
         nlohmann::json out{{"entrance", entrance.title},
             {"shows_attendee_names", entrance.shows_attendee_names}, {"event", show.title},
             {"link", request.path}, {"state", {{base::name_of(entrance.state), true}}}, {"in", 0}, {"all", 0},
-            {"opens", tr.format_event_time(entrance.opens_at)}, {"once", base::to_string(base::new_uuid())}};
+            {"opens", tr.format_event_time(entrance.opens_at)}, {"nonce", base::to_string(base::new_uuid())}};
         if (entrance.state != entrance_state::open)
             return out;
         if (!form.search.empty()) {

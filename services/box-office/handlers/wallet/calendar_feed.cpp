@@ -31,9 +31,9 @@ async::task<http::response> handle_calendar_link_form(
     const context& ctx, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request);
-    const auto action = form.text("what");
+    const auto action = form.text("intent");
     form.reject_unread_fields();
-    const bool renews = site::validate_one_of(action, "what", {"renew", "off"}) == "renew";
+    const bool renews = site::validate_one_of(action, "intent", {"renew", "off"}) == "renew";
     const bool is_delegated_session = co_await ctx.db.read_once(
         [&](db::transaction& tx) { return renews && is_author_issued_session(tx, viewer.session_id); });
     // The URL would outlive an author-issued session, and could reveal other authors' shows to that author.

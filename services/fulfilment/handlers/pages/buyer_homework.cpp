@@ -163,7 +163,7 @@ nlohmann::json selected_package_json(
     out["has_details"] = !out["details"].empty();
     out["is_over"] = owned.quota.left == 0 && !owned.quota.next_submission_at;
     out["action"] = path_of_packages() + "/" + base::to_string(package.package_id);
-    out["once"] = base::to_string(base::new_uuid());
+    out["nonce"] = base::to_string(base::new_uuid());
     out["accepts_file"] = package.accepts_file;
     out["inputs"] = form_inputs_json(tr, package, form_values);
     return out;
@@ -275,7 +275,7 @@ submission_input read_submission_form(const http::request& request, const packag
     submission_input out;
     out.package_id = package.package_id;
     const auto read = [&](const std::function<std::string(const std::string&)>& text) {
-        out.task_id = site::validate_uuid(text("once"), "once");
+        out.task_id = site::validate_uuid(text("nonce"), "nonce");
         out.content.address = text("address");
         out.content.comment = text("comment");
         if (const auto lesson = text("lesson"); !lesson.empty())

@@ -114,15 +114,15 @@ badge badge_of(post_status status)
     case post_status::draft:
         return {msg("Draft"), ""};
     case post_status::held:
-        return {msg("Needs reapproval"), "moving"};
+        return {msg("Needs reapproval"), "warning"};
     case post_status::approved:
         return {msg("Scheduled"), "open"};
     case post_status::sent:
         return {msg("Published"), "open"};
     case post_status::partly_sent:
-        return {msg("Partially published"), "moving"};
+        return {msg("Partially published"), "warning"};
     case post_status::unconfirmed:
-        return {msg("Check the channel"), "moving"};
+        return {msg("Check the channel"), "warning"};
     case post_status::unsent:
         return {msg("Not published"), "bad"};
     case post_status::cancelled:

@@ -285,7 +285,7 @@ async::task<http::response> handle_post_form(
     const auto post_id = site::path_uuid(request, "id");
     auto form = site::submitted_form(request, site::form::signed_in_limits);
     auto submitted = to_post_form(form);
-    const auto action = form.text_or("do", "preview");
+    const auto action = form.text_or("intent", "preview");
     apply_template(submitted, form.text_or("template", ""));
     form.reject_unread_fields();
     if (action != "save" && action != "approve")

@@ -8,7 +8,7 @@ let controller;
 
 async function refreshPreview() {
   const body = new URLSearchParams(new FormData(form));
-  body.set('do', 'preview');
+  body.set('intent', 'preview');
   controller?.abort();
   controller = new AbortController();
   try {

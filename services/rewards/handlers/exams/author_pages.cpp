@@ -38,7 +38,7 @@ async::task<http::response> render_exam_list(const context& ctx, const visitor& 
         const auto courses = site::course_titles(tx, editable_courses);
         const auto active = site::active_course_titles(tx, editable_courses);
         nlohmann::json out{{"error", error}, {"tab", staff_tabs_data(viewer, "exams")},
-            {"no_course", active.empty()}, {"once", base::to_string(base::new_uuid())}};
+            {"no_course", active.empty()}, {"nonce", base::to_string(base::new_uuid())}};
         for (const auto& c : active)
             out["courses"].push_back({{"id", c.course_id}, {"title", c.title}});
         for (const auto& e : list_exams(tx, editable_courses))

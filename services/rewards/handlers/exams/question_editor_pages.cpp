@@ -28,7 +28,7 @@ nlohmann::json question_editor_data(const question& question)
         {"is_" + std::string(base::name_of(question.kind)), true}, {"is_new", question.question_id.is_nil()},
         {"order_" + std::string(base::name_of(question.order)), !question.question_id.is_nil()},
         {"is_case_sensitive", question.is_case_sensitive}, {"is_any_right", question.has_alternatives()},
-        {"once", base::to_string(base::new_uuid())}};
+        {"nonce", base::to_string(base::new_uuid())}};
     std::string accepted;
     for (const auto& o : question.options)
         accepted += format_with_tolerance(o) + "\n";

@@ -54,7 +54,7 @@ async::task<http::response> render_exam_results(
                 {"best", participant.best_percent ? std::to_string(*participant.best_percent) : ""},
                 {"may_grant_attempt", rights.can_edit(exam.course_id) && !participant.is_passed &&
                                           !participant.has_open_attempt},
-                {"once", base::to_string(base::new_uuid())}});
+                {"nonce", base::to_string(base::new_uuid())}});
             out["participants"].push_back(std::move(line));
         }
         return out;

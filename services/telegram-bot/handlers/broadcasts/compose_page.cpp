@@ -149,7 +149,7 @@ nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, c
                 preview.reach.notified_before);
     data["reply_to"] = preview.example.reply_to;
     data["course_title"] = broadcast.course_title;
-    data["once"] = base::to_string(base::new_uuid());
+    data["nonce"] = base::to_string(base::new_uuid());
     if (profile) {
         data["recipient"] = {
             {"path", "/admin/students/" + base::to_string(*broadcast.student)}, {"person", profile->name}};
@@ -190,7 +190,7 @@ async::task<http::response> compose_page(
     co_return co_await render_compose_form(ctx, viewer, submitted, state);
 }
 
-// The field "once" is the broadcast's id, so a form that is sent twice, also after a crash, leads to the same
+// The field "nonce" is the broadcast's id, so a form that is sent twice, also after a crash, leads to the same
 // broadcast.
 async::task<http::response> handle_compose_form(
     const site_context& ctx, http::request& request, const site::visitor& viewer)
@@ -198,7 +198,7 @@ async::task<http::response> handle_compose_form(
     auto form = site::submitted_form(request, site::form::signed_in_limits);
     const auto submitted =
         site::read_fields<compose_form>(form, {"is_offer", "send_at", "time_zone", "repeat"});
-    const auto id = site::validate_uuid(form.text("once"), "once");
+    const auto id = site::validate_uuid(form.text("nonce"), "nonce");
     const auto sent = form.text_if_sent("send"); // each button has the digest as its value
     const auto scheduled = form.text_if_sent("schedule");
     const auto previewed = scheduled ? scheduled : sent;

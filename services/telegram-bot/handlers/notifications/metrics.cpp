@@ -21,8 +21,8 @@ void record_metrics(const notification_backlog& waiting)
 {
     constexpr auto name = "coursegate_notifications_waiting";
     constexpr auto help = "Unlocked lessons awaiting a notification, plus notifications being delivered";
-    static auto& unlocks = metrics::get_gauge(name, help, {{"what", "lessons"}});
-    static auto& notifications = metrics::get_gauge(name, help, {{"what", "notifications"}});
+    static auto& unlocks = metrics::get_gauge(name, help, {{"kind", "lessons"}});
+    static auto& notifications = metrics::get_gauge(name, help, {{"kind", "notifications"}});
     unlocks.set(static_cast<double>(waiting.unlocks));
     notifications.set(static_cast<double>(waiting.notifications));
 }

@@ -95,7 +95,7 @@ nlohmann::json lesson_badge_json(const page_translator& tr, const lesson_table_r
     else if (video && prevents_playback(video->status) && row.waiting_students > 0)
         out.update({{"tone", "bad"}, {"icon", "error"}});
     else if (row.needs_attention())
-        out.update({{"tone", "moving"}, {"icon", "warning"}});
+        out.update({{"tone", "warning"}, {"icon", "warning"}});
     return out;
 }
 

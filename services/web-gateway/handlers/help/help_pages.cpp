@@ -45,7 +45,7 @@ http::response render_question_form(gateway& app, const http::request& request, 
 {
     data["text"] = entered.text;
     data["error"] = entered.error;
-    data["once"] = base::to_string(base::new_uuid());
+    data["nonce"] = base::to_string(base::new_uuid());
     return render_help(app, request, viewer, page, data, entered.error.empty() ? 200 : 422);
 }
 

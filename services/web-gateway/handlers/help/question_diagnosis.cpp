@@ -50,9 +50,9 @@ remedy_button remedy_button_of(
         return {msg("Preview"), right::course, lesson_url + "/preview", /*is_form=*/true};
     case access_remedy::unlock:
         return {msg("Unlock lesson"), right::students, student_url + "/lessons", /*is_form=*/true,
-            {{"course", course_id}, {"lesson-" + lesson_id, "on"}, {"what", "open"},
+            {{"course", course_id}, {"lesson-" + lesson_id, "on"}, {"intent", "open"},
                 {"reason", tr.text(msg("in reply to a question"))},
-                {"once", base::to_string(base::new_uuid())}}};
+                {"nonce", base::to_string(base::new_uuid())}}};
     case access_remedy::review_student:
         return {msg("Change access"), right::students,
             student_url + "?course=" + course_id + "&lesson=" + lesson_id};

@@ -27,7 +27,7 @@ nlohmann::json question_data(const page_translator& tr, const visitor& viewer,
     const question_thread& question, const site::contact_links& links)
 {
     auto out = conversation_data(tr, question);
-    out["once"] = base::to_string(base::new_uuid());
+    out["nonce"] = base::to_string(base::new_uuid());
     out["may_answer"] = may_answer(rights_of(viewer), question);
     out["may_add_to_faq"] = rights_of(viewer, right::course).can_edit(question.course_id.value_or(0)) &&
                             std::ranges::any_of(question.messages, &question_message::is_answer);

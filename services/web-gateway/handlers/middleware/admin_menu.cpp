@@ -164,7 +164,7 @@ nlohmann::json admin_layout_data(
             {"name", app.pages.text(viewer.language, entry.title)}, {"chosen", is_current},
             {"is_alarm", is_alarm}, {"count", badge.count > 0 ? std::to_string(badge.count) : ""},
             {"tone", badge.is_critical ? "bad"
-                     : is_alarm        ? "moving"
+                     : is_alarm        ? "warning"
                                        : ""}});
     }
     nlohmann::json out{{"wide", true}, {"in_settings", current_place == menu_location::settings},

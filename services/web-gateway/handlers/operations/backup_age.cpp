@@ -12,9 +12,9 @@ async::task<void> update_backup_metrics(db::pool& db)
     for (const auto& backup : all) {
         const std::string kind(base::name_of(backup.kind));
         metrics::get_gauge("coursegate_backup_age_seconds",
-            "Time since the last successful backup or restore test", {{"what", kind}})
+            "Time since the last successful backup or restore test", {{"kind", kind}})
             .set(backup.age_seconds);
-        metrics::get_gauge("coursegate_backup_failed", "1 if the last attempt failed", {{"what", kind}})
+        metrics::get_gauge("coursegate_backup_failed", "1 if the last attempt failed", {{"kind", kind}})
             .set(backup.has_failed ? 1 : 0);
     }
 }

@@ -184,7 +184,7 @@ async::task<http::response> external_buyers_form(gateway& app, http::request& re
     auto submitted = submitted_form(request);
     const auto course_id = submitted.id("course");
     const auto by_rules = submitted.text_or("by_rules", ""); // one buyer, whatever the resolution says
-    const auto choice = by_rules.empty() ? submitted.text("what") : by_rules; // take, leave, or one buyer
+    const auto choice = by_rules.empty() ? submitted.text("intent") : by_rules; // take, leave, or one buyer
     buyer_decision decision;
     decision.resolution = choice == "leave" ? buyer_resolution::leave
                                             : site::validate_choice<buyer_resolution>(
@@ -193,7 +193,7 @@ async::task<http::response> external_buyers_form(gateway& app, http::request& re
     if (!by_rules.empty())
         decision.resolution = buyer_resolution::rules;
     if (choice != "take" && choice != "leave")
-        decision.buyer = validate_uuid(choice, "what");
+        decision.buyer = validate_uuid(choice, "intent");
     const auto by = actor_with_reason(viewer, request, submitted);
     submitted.reject_unread_fields();
     require_can_edit(viewer, course_id);

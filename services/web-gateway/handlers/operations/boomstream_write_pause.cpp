@@ -72,11 +72,11 @@ nlohmann::json write_pause_json(db::transaction& tx, const page_translator& tr, 
 async::task<http::response> write_pause_form(gateway& app, http::request& request, const visitor& viewer)
 {
     auto submitted = submitted_form(request);
-    const auto action = submitted.text("what");
+    const auto action = submitted.text("intent");
     const auto by = actor_with_reason(viewer, request, submitted);
     submitted.reject_unread_fields();
     require_operator(rights_of(viewer));
-    site::validate_one_of(action, "what", {"pause", "resume"});
+    site::validate_one_of(action, "intent", {"pause", "resume"});
     co_await app.db.transact([&](db::transaction& tx) { set_writes_paused(tx, by, action == "pause"); });
     co_return http::response::redirect("/admin/problems?done=writes");
 }

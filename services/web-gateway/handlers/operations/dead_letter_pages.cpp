@@ -276,7 +276,7 @@ async::task<http::response> dead_letters_form(gateway& app, http::request& reque
 {
     auto submitted = submitted_form(request);
     const auto search = read_search_fields([&](const char* name) { return submitted.text_if_sent(name); });
-    const bool discards = submitted.text_or("do", "") == "discard";
+    const bool discards = submitted.text_or("intent", "") == "discard";
     const auto by = actor_with_reason(viewer, request, submitted);
     submitted.reject_unread_fields();
     const auto filter = co_await build_dead_letter_filter(app, viewer, search);

@@ -276,7 +276,7 @@ nlohmann::json summary_json(
         return nlohmann::json{{"heading", tr.text(heading)}, {"tone", tone}, {"icon", icon}};
     };
     if (has_problems)
-        return summary(msg("Some systems are having problems"), "moving", "warning");
+        return summary(msg("Some systems are having problems"), "warning", "warning");
     if (std::ranges::any_of(courses, &course_readiness::queued))
         return summary(msg("Videos are being unlocked"), "", "clock");
     if (!std::ranges::all_of(courses, &course_readiness::is_ready))
@@ -415,7 +415,7 @@ async::task<http::response> reconcile_form(gateway& app, http::request& request,
 {
     auto submitted = submitted_form(request);
     const auto course_id = submitted.id("course");
-    const bool repairs = submitted.text("what") == "repair";
+    const bool repairs = submitted.text("intent") == "repair";
     auto by = viewer.as_actor(request);
     if (repairs || submitted.text_if_sent("reason")) // a comparison changes nothing, so it needs no reason
         by = actor_with_reason(viewer, request, submitted);

@@ -58,9 +58,9 @@ constexpr badge badge_of(grant_state state)
 {
     switch (state) {
     case grant_state::pending:
-        return {msg("pending"), "moving"};
+        return {msg("pending"), "warning"};
     case grant_state::requested:
-        return {msg("requested"), "moving"};
+        return {msg("requested"), "warning"};
     case grant_state::confirmed:
         return {msg("unlocked"), "open"};
     case grant_state::failed:

@@ -89,7 +89,7 @@ site::alert problem_alert(const texts::localizer& tr, const staff_problem& probl
     }
     else if (out.button.path == "/admin/problems#course-" + course && rights.can_repair(*problem.course_id)) {
         out.button.path = "/admin/problems/audits"; // only operators have this form on Health
-        out.fields = {{"course", course}, {"what", "repair"}, {"reason", out.cause}};
+        out.fields = {{"course", course}, {"intent", "repair"}, {"reason", out.cause}};
     }
     else if (const auto path = problem_message_path(problem, viewer); !path.empty())
         out.button = {tr.text(msg("Message these students")), path};

@@ -52,7 +52,7 @@ nlohmann::json blocked_lessons_json(
         if (video.user_id == user_id)
             out.push_back({{"student_id", base::to_string(user_id)}, {"lesson_id", video.lesson_id},
                 {"lesson", video.lesson_title}, {"blocked_reason", tr.text(blocked_reason_of(video.state))},
-                {"once", base::to_string(base::new_uuid())}});
+                {"nonce", base::to_string(base::new_uuid())}});
     return out;
 }
 

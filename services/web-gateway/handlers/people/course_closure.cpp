@@ -145,7 +145,7 @@ async::task<http::response> course_closure_form(gateway& app, http::request& req
         auto submitted = submitted_form(request, form::signed_in_limits);
         sent.reason = submitted.text_or("reason", "");
         sent.message_to_student = submitted.text_or("message_to_student", "");
-        reopens = site::validate_one_of(submitted.text("what"), "what", {"close", "reopen"}) == "reopen";
+        reopens = site::validate_one_of(submitted.text("intent"), "intent", {"close", "reopen"}) == "reopen";
         auto by = actor_with_reason(viewer, request, submitted);
         by.message_to_student = note_for_student(submitted);
         submitted.reject_unread_fields();

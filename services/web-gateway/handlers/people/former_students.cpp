@@ -82,7 +82,7 @@ async::task<http::response> former_students_page(gateway& app, http::request& re
         data["lock_button_label"] = tr.plural(msg("Lock {n} lesson"), msg("Lock {n} lessons"),
             static_cast<std::int64_t>(unlocked_lessons_of(all).size()));
     }
-    data["once"] = base::to_string(base::new_uuid());
+    data["nonce"] = base::to_string(base::new_uuid());
     co_return render_admin_page(app, viewer, "/admin/courses", "unenrolled_students", std::move(data));
 }
 

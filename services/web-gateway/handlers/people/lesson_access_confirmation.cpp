@@ -102,7 +102,7 @@ async::task<http::response> confirm_lesson_access_page(gateway& app, const visit
     }
     data["reason"] = by.reason.value_or("");
     data["message_to_student"] = by.message_to_student.value_or("");
-    data["once"] = base::to_string(base::new_uuid());
+    data["nonce"] = base::to_string(base::new_uuid());
     data["lessons"] = nlohmann::json::array();
     for (const auto& l : selected_lessons)
         data["lessons"].push_back({{"lesson_id", l.lesson_id}, {"lesson", l.title},

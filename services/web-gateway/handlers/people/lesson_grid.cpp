@@ -30,7 +30,7 @@ struct cell_style
 };
 constexpr cell_style watched_cell{"watched", msg("watched to the end")};
 constexpr cell_style unlocked_cell{"open", msg("unlocked")};
-constexpr cell_style unlocking_cell{"moving", msg("unlocking")};
+constexpr cell_style unlocking_cell{"warning", msg("unlocking")};
 constexpr cell_style revoked_cell{"shut", msg("locked manually")};
 constexpr cell_style started_cell{"begun", msg("started, not passed")};
 constexpr cell_style passed_cell{"locked", msg("passed, video unavailable")}; // the legend has it as locked

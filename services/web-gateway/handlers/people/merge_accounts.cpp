@@ -142,7 +142,7 @@ async::task<http::response> merge_page(gateway& app, http::request& request, con
         const page_translator tr(app.pages, viewer);
         data["id"] = base::to_string(id);
         data.update(merge_preview(tr, plan));
-        data["once"] = base::to_string(base::new_uuid());
+        data["nonce"] = base::to_string(base::new_uuid());
     }
     co_return render_admin_page(
         app, viewer, "/admin/students", "merge", std::move(data), has_error ? 422 : 200);

@@ -117,7 +117,7 @@ async::task<void> submit_student_expiry(
     sent.course_id = submitted.id("course");
     sent.last_day = submitted.text("access_until");
     sent.reason = submitted.text_or("reason", "");
-    const bool removes = submitted.text("what") == "remove";
+    const bool removes = submitted.text("intent") == "remove";
     const auto by = actor_with_reason(viewer, request, submitted);
     submitted.reject_unread_fields();
     const auto day = site::parse_day_range(sent.last_day, reader_of(viewer));

@@ -254,7 +254,7 @@ async::task<http::response> render_student_list(
         data["invitation"]["invitation_text"] = stepik_invitation_text(app, tr);
     data["may_create"] = staff_member_of(viewer).may_create_people();
     data["is_creating"] = !params.error.empty();
-    data["once"] = base::to_string(base::new_uuid());
+    data["nonce"] = base::to_string(base::new_uuid());
     co_return render_admin_page(
         app, viewer, students_path, "students", std::move(data), params.error.empty() ? 200 : 422);
 }

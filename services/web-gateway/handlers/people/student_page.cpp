@@ -303,7 +303,7 @@ async::task<http::response> render_student_page(
         item["stepik_name"] = person.full_name;
         data["found"]["people"].push_back(std::move(item));
     }
-    data["once"] = base::to_string(base::new_uuid());
+    data["nonce"] = base::to_string(base::new_uuid());
     data["courses"] = nlohmann::json::array();
     for (const auto& enrolled_course : page_data.view.courses) {
         auto item =
@@ -384,7 +384,7 @@ async::task<http::response> add_note_form(gateway& app, http::request& request, 
     const auto id = path_uuid(request, "id");
     auto submitted = submitted_form(request, form::signed_in_limits);
     const contact_note note{
-        validate_uuid(submitted.text("once"), "once"), submitted.id("course"), submitted.text("text")};
+        validate_uuid(submitted.text("nonce"), "nonce"), submitted.id("course"), submitted.text("text")};
     submitted.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const auto error = co_await catch_form_error_text(app.pages, viewer,
@@ -418,8 +418,8 @@ async::task<http::response> student_lessons_form(gateway& app, http::request& re
         const auto idempotency = form_idempotency_key(viewer, request, submitted);
         lesson_access_input params;
         params.course_id = submitted.id("course");
-        params.unlocks = submitted.text("what") == "open";
-        const bool resets = submitted.text("what") == "reset";
+        params.unlocks = submitted.text("intent") == "open";
+        const bool resets = submitted.text("intent") == "reset";
         params.all = submitted.text_or("all", "") == "on";
         for (const auto& lesson_id : submitted.checked_boxes("lesson-"))
             params.lessons.insert(validate_number(lesson_id, "lesson", 1, INT64_MAX));
@@ -519,7 +519,7 @@ async::task<http::response> student_roles_form(gateway& app, http::request& requ
     bool removes_only_admin = false;
     auto work = [&]() -> async::task<void> {
         auto submitted = submitted_form(request);
-        const bool assigns = submitted.text("what") == "give";
+        const bool assigns = submitted.text("intent") == "give";
         const auto role = parse_role_assignment(
             submitted.text("role"), parse_optional_id(submitted.text("course_id"), "course_id"));
         const auto by = actor_with_reason(viewer, request, submitted);

@@ -82,7 +82,7 @@ void add_members_and_invitations(
     data["is_inviting"] = was_submitted || (view.members.empty() && view.invitations.empty());
     data["invitation_checkboxes"] = permission_checkboxes(
         tr, was_submitted ? *feedback.selected : std::set{right::students, right::homework}, view.has_seller);
-    data["once"] = base::to_string(base::new_uuid());
+    data["nonce"] = base::to_string(base::new_uuid());
 }
 
 async::task<http::response> render_team_page(
@@ -203,10 +203,10 @@ async::task<http::response> review_team_invitation_form(
     const auto id = require_managed_course(request, viewer);
     const auto invitation_id = path_uuid(request, "id");
     auto submitted = submitted_form(request);
-    const auto button = submitted.text("what");
+    const auto button = submitted.text("intent");
     submitted.reject_unread_fields();
     const auto action = site::validate_choice_among<team_action>(
-        button, "what", {team_action::confirm, team_action::withdraw});
+        button, "intent", {team_action::confirm, team_action::withdraw});
     if (action == team_action::confirm)
         require_fresh_sign_in(viewer);
     const auto by = viewer.as_actor(request);
@@ -229,11 +229,11 @@ async::task<http::response> team_member_form(gateway& app, http::request& reques
     const auto id = require_managed_course(request, viewer);
     const auto user_id = path_uuid(request, "id");
     auto submitted = submitted_form(request);
-    const auto button = submitted.text("what");
+    const auto button = submitted.text("intent");
     const auto names = submitted.checked_boxes("right-");
     submitted.reject_unread_fields();
     const auto action =
-        site::validate_choice_among<team_action>(button, "what", {team_action::save, team_action::remove});
+        site::validate_choice_among<team_action>(button, "intent", {team_action::save, team_action::remove});
     if (action == team_action::save)
         require_fresh_sign_in(viewer);
     const auto by = viewer.as_actor(request);

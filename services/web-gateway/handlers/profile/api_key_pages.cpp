@@ -80,7 +80,7 @@ async::task<http::response> render_api_keys_page(
     for (const auto& k : keys)
         data["keys"].push_back(api_key_row_json(tr, k));
     data["none"] = keys.empty();
-    data["once"] = base::to_string(base::new_uuid());
+    data["nonce"] = base::to_string(base::new_uuid());
     data["error"] = feedback.error;
     data["done"] = feedback.done;
     co_return app.pages.render("api_keys", data, tr.page_reader, feedback.error.empty() ? 200 : 422);

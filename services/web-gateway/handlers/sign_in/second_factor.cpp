@@ -37,7 +37,7 @@ async::task<http::response> render_two_factor_settings(
     const page_translator tr(app.pages, viewer);
     nlohmann::json data;
     data["error"] = std::move(error);
-    data["once"] = base::to_string(base::new_uuid());
+    data["nonce"] = base::to_string(base::new_uuid());
     data["is_required"] = viewer.has_role(role::admin);
     if (is_enabled) {
         data["enabled"]["since"] =

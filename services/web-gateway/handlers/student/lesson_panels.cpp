@@ -89,7 +89,7 @@ nlohmann::json homework_json(
                 return !p.is_used_today && task.reply_path.starts_with(p.path);
             });
         out["tasks"].push_back({{"number", task.number}, {"sent", input::shorten(task.sent, 120)},
-            {"path", task.path}, {"style", task.state == task_state::done ? "open" : "moving"},
+            {"path", task.path}, {"style", task.state == task_state::done ? "open" : "warning"},
             {"state_label", tr.text(submission_state_label(task.state))},
             {"when", tr.time_ago(task.updated_at)}, {"answer_html", site::markdown_to_html(task.answer, 3)},
             {"reply_path",

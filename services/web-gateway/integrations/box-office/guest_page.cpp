@@ -25,7 +25,7 @@ async::task<http::response> render_guest_page(
     const auto event = "/admin/events/" + base::to_string(show_id);
     nlohmann::json data{{"event", types.front().show_title}, {"event_path", may(right::sales) ? event : ""},
         {"attendees_path", may(right::students) ? event + "/people" : ""}, {"action", event + "/guests"},
-        {"once", base::to_string(base::new_uuid())}, {"sends_email", app.passwords.can_send_email()},
+        {"nonce", base::to_string(base::new_uuid())}, {"sends_email", app.passwords.can_send_email()},
         {"is_added", request.query.get("added").has_value()}, {"error", error}};
     for (const auto& type : types)
         data["types"].push_back({{"ticket_type_id", base::to_string(type.ticket_type_id)},
@@ -44,7 +44,7 @@ async::task<http::response> add_event_guest_form(gateway& app, http::request& re
     auto error = co_await catch_form_error_text(app.pages, viewer, app.db.transact([&](db::transaction& tx) {
         auto submitted = submitted_form(request);
         const event_guest guest{show_id, validate_uuid(submitted.text("ticket_type_id"), "ticket_type_id"),
-            validate_uuid(submitted.text("once"), "once"),
+            validate_uuid(submitted.text("nonce"), "nonce"),
             validate_line(submitted.text("name"), "name", 100, 1),
             validate_email(submitted.text("email"), "email")};
         submitted.reject_unread_fields();

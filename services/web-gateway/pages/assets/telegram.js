@@ -147,7 +147,7 @@ function applyTheme(theme) {
 
   root.dataset.scheme = scheme;
   root.style.colorScheme = scheme;
-  const tones = ['open', 'moving', 'bad'].map((name) => {
+  const tones = ['open', 'warning', 'bad'].map((name) => {
     root.style.removeProperty(`--${name}`);
     const colour = getComputedStyle(root).getPropertyValue(`--${name}`).trim();
     return { name, colour, background: mixColours(paper, colour, 0.1) };

@@ -30,7 +30,7 @@ actor actor_with_reason(const visitor& viewer, const http::request& request, for
 // neutral sentence.
 std::optional<std::string> note_for_student(form& submitted);
 
-// A form sent twice (a double click, a reload) is carried out once, by the key in its field "once". Throws
+// A form sent twice (a double click, a reload) is carried out once, by the key in its field "nonce". Throws
 // `request_error` (missing_field, invalid_value) naming that field.
 idempotent_call form_idempotency_key(const visitor& viewer, const http::request& request, form& submitted);
 
