@@ -71,9 +71,9 @@ TEST_CASE("withdrawing an unclaimed task restores its unit")
     const auto first = *fixture.submit_homework(anna).created;
     const auto second = *fixture.submit_homework(anna).created;
     CHECK_FALSE(fixture.submit_homework(anna).created);
-    const auto cancel = [&](const buyer& buyer, const task& t) {
+    const auto cancel = [&](const buyer& buyer, const task& task) {
         fixture.transact(
-            [&](db::transaction& tx) { cancel_own_task(tx, test_actor(), buyer.user_id, t.task_id); });
+            [&](db::transaction& tx) { cancel_own_task(tx, test_actor(), buyer.user_id, task.task_id); });
     };
     CHECK_THROWS_AS(cancel(fixture.add_buyer(), second), site::request_error);
     cancel(anna, second);

@@ -302,7 +302,7 @@ async::task<http::response> render_webhook(const context& ctx, http::request& re
     data["state_label"] =
         tr.text(webhook.state == webhook_state::active && webhook.failing_since ? msg("needs attention")
                                                                                 : state_label(webhook.state));
-    data["problem"] = problem_text(tr, webhook);
+    data["problem_message"] = problem_text(tr, webhook);
     if (webhook.state == webhook_state::paused)
         data["paused"] = tr.text(msg("Paused: new events are queued and will be sent when you resume."));
     data["is_active"] = webhook.state == webhook_state::active;

@@ -171,7 +171,7 @@ http::response render_key_updates(
         data[update.problem ? "kept" : "saved"]["courses"].push_back(
             nlohmann::json{{"other_id", update.holder.course_id}, {"other_title", update.holder.course_title},
                 {"provider", update.holder.provider == key_provider::stepik ? "Stepik" : "Boomstream"},
-                {"problem", update.problem ? tr.text(problem_message(*update.problem)) : std::string()}});
+                {"problem_message", update.problem ? tr.text(problem_message(*update.problem)) : std::string()}});
     return render_admin_page(app, viewer, "/admin/courses", "keys_changed", std::move(data));
 }
 
