@@ -27,7 +27,8 @@ constexpr base::enum_names<link_type, 6> link_type_names{
 struct parsed_url
 {
     std::string scheme;                // "https"
-    std::string host;                  // lower case, without "www." and "m."
+    std::string full_host;             // lower case
+    std::string host;                  // full_host without "www." and "m.", to recognize a platform
     std::string rest;                  // from the path on, as written
     std::vector<std::string> segments; // the path's segments, none empty
     std::string query;
@@ -69,14 +70,15 @@ std::optional<parsed_url> parse_link(std::string_view text)
     if (!input::is_safe_link((has_scheme ? "" : "https://") + std::string(text)))
         return std::nullopt;
     out.scheme = has_scheme ? base::to_lower(url.scheme) : "https";
-    out.host = base::to_lower(url.authority);
-    if (!is_valid_host(out.host))
+    out.full_host = base::to_lower(url.authority);
+    if (!is_valid_host(out.full_host))
         return std::nullopt;
     out.rest = url.rest;
     if (std::any_of(out.rest.begin(), out.rest.end(), [](unsigned char c) {
             return c <= ' ' || c == 0x7f || c == '"' || c == '<' || c == '>' || c == '\\';
         }))
         return std::nullopt;
+    out.host = out.full_host;
     for (const std::string_view front : {"www.", "m."})
         if (out.host.starts_with(front))
             out.host.erase(0, front.size());
@@ -195,9 +197,10 @@ std::string normalize_github_url(const parsed_url& url)
     return "https://" + url.host + url.rest;
 }
 
+// Keeps "www." and "m.": an unknown site may not answer without them.
 std::string normalize_generic_url(const parsed_url& url)
 {
-    return url.scheme + "://" + url.host + url.rest;
+    return url.scheme + "://" + url.full_host + url.rest;
 }
 
 std::string normalize_url(link_type type, const parsed_url& url)

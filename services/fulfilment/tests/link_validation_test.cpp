@@ -19,8 +19,8 @@ std::string normalize_or_empty(const std::string& text, link_type allowed)
     try {
         return validate_link(text, {allowed}, "address");
     }
-    catch (const site::request_error& no) {
-        CHECK(no.field() == "address");
+    catch (const site::request_error& error) {
+        CHECK(error.field() == "address");
         return {};
     }
 }
@@ -54,6 +54,8 @@ TEST_CASE("links are normalized, whatever was pasted with them")
             "https://github.com/someone/homework/pull/3"},
         {link_type::github, "https://github.com", ""},
         {link_type::any, "example.org/page?x=1#part", "https://example.org/page?x=1#part"},
+        {link_type::any, "https://m.me/page", "https://m.me/page"},
+        {link_type::any, "WWW.Example.org/Page", "https://www.example.org/Page"},
         {link_type::any, "javascript://example.org/%0aalert(1)", ""},
         {link_type::any, "https://example.org/\"><script>", ""},
         {link_type::any, "https://user@example.org/", ""},
@@ -84,8 +86,8 @@ TEST_CASE("a submission requires exactly what its package asks for")
             validate_input(content, package);
             return std::string();
         }
-        catch (const site::request_error& no) {
-            return no.slug() + " " + no.field();
+        catch (const site::request_error& error) {
+            return error.slug() + " " + error.field();
         }
     };
     submission content;
