@@ -94,7 +94,7 @@ def group_of(item):
 
 
 def long_parts():
-    """A part that takes an argument appears once with each of them, as in "crash grant"."""
+    """Yields the parts of long-parts.txt. One that takes an argument comes once with each value: "crash grant"."""
     for part, arguments in re.findall(r"^(\S+).*\n((?: .*\n)*)", (TESTS / "long-parts.txt").read_text(), re.MULTILINE):
         yield from [f"{part} {argument}" for argument in arguments.split()] or [part]
 
@@ -106,7 +106,7 @@ def check_long_part(part, where):
 
 
 def marked_modules(item):
-    """None for a test of all modules together."""
+    """The modules that the test's marker or suite names, or None for a test of all modules together."""
     marker = item.get_closest_marker("modules")
     return marker.args if marker else SUITE_MODULES.get(group_of(item))
 

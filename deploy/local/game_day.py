@@ -1,7 +1,7 @@
 """Game day: injects faults into a running system while students keep passing lessons. Each fault must fire its alert
 in time, and the system must recover.
 
-`at` is the interface through which a scenario acts on the system. The scenarios here work on any system and are
+`system` is the interface through which a scenario acts on the system. The scenarios here work on any system and are
 offered in the demo (demo/fault_drill.py); tests/support/fault_scenarios.py has more.
 """
 import signal
@@ -21,51 +21,53 @@ class FaultScenario(NamedTuple):
     is_alert: bool = True  # otherwise only coursegate-ctl doctor detects it here
 
 
-def is_alert_clear(one, at):
+def is_alert_clear(scenario, system):
     """Whether the alert is clear and stays clear. Work left from the previous fault may fire it again."""
-    if at.is_alert_firing(one):
+    if system.is_alert_firing(scenario):
         return False
     time.sleep(4)
-    return not at.is_alert_firing(one)
+    return not system.is_alert_firing(scenario)
 
 
-def run_fault_scenario(one, at):
+def run_fault_scenario(scenario, system):
     """Yields the seconds until the alert fired, then the seconds until it cleared and all passed lessons were
     unlocked."""
-    if one.page:
-        at.eventually(RECOVERY_TIMEOUT, f"{one.page} is off", lambda: is_alert_clear(one, at))
-    one.do(at)
+    if scenario.page:
+        system.eventually(RECOVERY_TIMEOUT, f"{scenario.page} is off", lambda: is_alert_clear(scenario, system))
+    scenario.do(system)
     started_at = time.monotonic()
     try:
-        if one.page:
-            at.eventually(one.within, f"{one.page} fires: {one.name}", lambda: at.is_alert_firing(one))
+        if scenario.page:
+            system.eventually(
+                scenario.within, f"{scenario.page} fires: {scenario.name}", lambda: system.is_alert_firing(scenario)
+            )
         yield time.monotonic() - started_at
     finally:
-        one.undo(at)
-    started_at, passed = time.monotonic(), at.passed()
-    at.eventually(
+        scenario.undo(system)
+    started_at, passed = time.monotonic(), system.passed()
+    system.eventually(
         RECOVERY_TIMEOUT,
-        f"recovery: {one.name}",
-        lambda: at.are_unlocked(passed) and not (one.page and at.is_alert_firing(one)),
+        f"recovery: {scenario.name}",
+        lambda: system.are_unlocked(passed) and not (scenario.page and system.is_alert_firing(scenario)),
     )
     yield time.monotonic() - started_at
 
 
-def eval_on_passes_queue(at, expression):
+def eval_on_passes_queue(system, expression):
     """Evaluates Erlang with Q bound to the queue of passed lessons."""
-    return at.eval_on_broker(
-        f'rabbit_amqqueue:with(rabbit_misc:r(<<"/">>, queue, <<"{at.prefix}.boomstream-grant.passes">>), fun(Q) -> {expression} end).'
+    return system.eval_on_broker(
+        f'rabbit_amqqueue:with(rabbit_misc:r(<<"/">>, queue, <<"{system.prefix}.boomstream-grant.passes">>), fun(Q) -> {expression} end).'
     )
 
 
-def delete_queue(at):
-    at.signal("keep-queues", signal.SIGSTOP)  # it would restore the queue within seconds
-    eval_on_passes_queue(at, 'rabbit_amqqueue:delete(Q, false, false, <<"game day">>)')
+def delete_queue(system):
+    system.signal("keep-queues", signal.SIGSTOP)  # it would restore the queue within seconds
+    eval_on_passes_queue(system, 'rabbit_amqqueue:delete(Q, false, false, <<"game day">>)')
 
 
-def publish_malformed_message(at):
-    at.eval_on_broker(
-        f'rabbit_basic:publish(rabbit_misc:r(<<"/">>, exchange, <<>>), <<"{at.prefix}.stepik-sync.requests">>, [], <<"nonsense">>).'
+def publish_malformed_message(system):
+    system.eval_on_broker(
+        f'rabbit_basic:publish(rabbit_misc:r(<<"/">>, exchange, <<>>), <<"{system.prefix}.stepik-sync.requests">>, [], <<"nonsense">>).'
     )
 
 
@@ -75,32 +77,32 @@ COMMON_SCENARIOS = {
         "DaemonDown",
         "boomstream-grant",
         20,
-        lambda at: at.signal("boomstream-grant", signal.SIGSTOP),
-        lambda at: at.signal("boomstream-grant", signal.SIGCONT),
+        lambda system: system.signal("boomstream-grant", signal.SIGSTOP),
+        lambda system: system.signal("boomstream-grant", signal.SIGCONT),
     ),
     "database": FaultScenario(
         "PostgreSQL is stopped",
         "DatabaseDown",
         "",
         20,
-        lambda at: at.servers("stop-database"),
-        lambda at: at.servers("start-database"),
+        lambda system: system.servers("stop-database"),
+        lambda system: system.servers("start-database"),
     ),
     "memory": FaultScenario(
         "RabbitMQ is out of memory",
         "BrokerBlocked",
         "",
         20,
-        lambda at: at.eval_on_broker("vm_memory_monitor:set_vm_memory_high_watermark(0.00001)."),
-        lambda at: at.eval_on_broker("vm_memory_monitor:set_vm_memory_high_watermark({absolute, 2147483648})."),
+        lambda system: system.eval_on_broker("vm_memory_monitor:set_vm_memory_high_watermark(0.00001)."),
+        lambda system: system.eval_on_broker("vm_memory_monitor:set_vm_memory_high_watermark({absolute, 2147483648})."),
     ),
     "nonsense": FaultScenario(
         "Boomstream returns invalid responses",
         "ProviderCircuitOpen",
         "",
         60,
-        lambda at: at.fault("boomstream", "bad_gateway_html"),
-        lambda at: at.clear_faults(),
+        lambda system: system.fault("boomstream", "bad_gateway_html"),
+        lambda system: system.clear_faults(),
     ),
     "queue": FaultScenario(
         "a queue is deleted while keep-queues hangs",
@@ -108,7 +110,7 @@ COMMON_SCENARIOS = {
         "boomstream-grant.passes",
         20,
         delete_queue,
-        lambda at: at.signal("keep-queues", signal.SIGCONT),
+        lambda system: system.signal("keep-queues", signal.SIGCONT),
         is_alert=False,
     ),
     "letter": FaultScenario(
@@ -117,6 +119,6 @@ COMMON_SCENARIOS = {
         "",
         30,
         publish_malformed_message,
-        lambda at: at.ctl("dead-letters", "drop", "stepik-sync.requests", "--yes", "--reason", "a game day"),
+        lambda system: system.ctl("dead-letters", "drop", "stepik-sync.requests", "--yes", "--reason", "a game day"),
     ),
 }

@@ -100,26 +100,26 @@ def setting_by_program(setting, among=None):
     return {program: value for program in among or programs() if (value := settings(program).get(setting))}
 
 
-def expand_placeholders(text, place, among=None):
-    """Expands the placeholders in `text` using place(kind, name). `among` limits the lists of daemons."""
+def expand_placeholders(text, resolve, among=None):
+    """Expands the placeholders in `text` using resolve(kind, name). `among` limits the lists of daemons."""
 
-    def one(match):
+    def expand(match):
         if match[1] == "daemon_tokens":
             return ",".join(
-                f"{daemon}:{expand_placeholders(token, place)}"
+                f"{daemon}:{expand_placeholders(token, resolve)}"
                 for daemon, token in setting_by_program("GATEWAY_TOKEN", among).items()
             )
         if match[1] == "daemon_urls":
             return ",".join(
-                f"{daemon}={place('inner', daemon)}" for daemon in setting_by_program("INTERNAL_PORT", among)
+                f"{daemon}={resolve('inner', daemon)}" for daemon in setting_by_program("INTERNAL_PORT", among)
             )
-        return place(match[1], match[2])
+        return resolve(match[1], match[2])
 
-    return re.sub(r"\{([a-z_]+)(?::([A-Za-z0-9_-]+))?\}", one, text)
+    return re.sub(r"\{([a-z_]+)(?::([A-Za-z0-9_-]+))?\}", expand, text)
 
 
-def environment(program, place, for_tests=False):
-    """The environment of `program`, except HOST and ADMIN_PORT. Also calls place() for the `database` and `broker`
+def environment(program, resolve, for_tests=False):
+    """The environment of `program`, except HOST and ADMIN_PORT. Also calls resolve() for the `database` and `broker`
     URLs."""
     own = settings(program, "tests" if for_tests else "demo")
     if program in daemons():
@@ -129,13 +129,13 @@ def environment(program, place, for_tests=False):
             "AMQP_URL": f"{{broker:{program}}}",
             **own,
         }
-    return {name: expand_placeholders(value, place) for name, value in own.items()}
+    return {name: expand_placeholders(value, resolve) for name, value in own.items()}
 
 
-def logins(place, among=None):
-    """What coursegate-ctl migrate, definitions, status and dead need: the owner's logins, and each daemon's."""
-    out = {"MIGRATE_DATABASE_URL": place("database", "owner"), "AMQP_URL": place("broker", "admin")}
+def logins(resolve, among=None):
+    """What coursegate-ctl migrate, definitions, status and dead-letters need: the owner's logins, and each daemon's."""
+    out = {"MIGRATE_DATABASE_URL": resolve("database", "owner"), "AMQP_URL": resolve("broker", "admin")}
     for daemon in among or daemons():
-        out["DATABASE_URL_" + env_var_name(daemon)] = place("database", daemon)
-        out["AMQP_URL_" + env_var_name(daemon)] = place("broker", daemon)
+        out["DATABASE_URL_" + env_var_name(daemon)] = resolve("database", daemon)
+        out["AMQP_URL_" + env_var_name(daemon)] = resolve("broker", daemon)
     return out

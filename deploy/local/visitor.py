@@ -22,26 +22,31 @@ class _Forms(html.parser.HTMLParser):
         self.feed(page)
 
     def handle_starttag(self, tag, attributes):
-        a = dict(attributes)
-        self._says_error = self._says_error or "error" in (a.get("class") or "").split()
+        attribute = dict(attributes)
+        self._says_error = self._says_error or "error" in (attribute.get("class") or "").split()
         if tag == "form":
-            self.all.append((a.get("action") or "", {}, a.get("method")))
-        elif self.all and a.get("name") and tag in ("input", "textarea", "select"):
+            self.all.append((attribute.get("action") or "", {}, attribute.get("method")))
+        elif self.all and attribute.get("name") and tag in ("input", "textarea", "select"):
             fields = self.all[-1][1]
             if tag == "select":
-                self._select = a["name"]
+                self._select = attribute["name"]
             elif tag == "textarea":
-                self._area, fields[a["name"]] = a["name"], ""
-            elif a.get("type") not in ("checkbox", "radio", "submit"):
-                fields[a["name"]] = a.get("value") or ""
-            elif "checked" in a:
-                fields[a["name"]] = a.get("value") or "on"
-        elif tag == "button" and a.get("name") == "payment_method" and self.all and self.all[-1][0].endswith("/order"):
+                self._area, fields[attribute["name"]] = attribute["name"], ""
+            elif attribute.get("type") not in ("checkbox", "radio", "submit"):
+                fields[attribute["name"]] = attribute.get("value") or ""
+            elif "checked" in attribute:
+                fields[attribute["name"]] = attribute.get("value") or "on"
+        elif (
+            tag == "button"
+            and attribute.get("name") == "payment_method"
+            and self.all
+            and self.all[-1][0].endswith("/order")
+        ):
             self.all[-1][1].setdefault(
-                "payment_method", a["value"]
+                "payment_method", attribute["value"]
             )  # the first payment method, as Enter would choose it
-        elif tag == "option" and self._select and ("selected" in a or self._select not in self.all[-1][1]):
-            self.all[-1][1][self._select] = a.get("value") or ""
+        elif tag == "option" and self._select and ("selected" in attribute or self._select not in self.all[-1][1]):
+            self.all[-1][1][self._select] = attribute.get("value") or ""
 
     def handle_endtag(self, tag):
         if tag == "textarea":
@@ -87,17 +92,21 @@ class Visitor:
                 urllib.request.Request(urllib.parse.urljoin(self.site, path), body, headers), timeout=30
             ) as response:
                 return response.read().decode("utf-8", "replace")
-        except urllib.error.HTTPError as e:
-            if e.code >= 500:
-                raise ConnectionError(f"{path}: {e.code}") from e
-            page = e.read().decode("utf-8", "replace")
-            raise Refused(f"{path}: {e.code} {' '.join(_Forms(page).errors) or page[:200]}") from e
+        except urllib.error.HTTPError as error:
+            if error.code >= 500:
+                raise ConnectionError(f"{path}: {error.code}") from error
+            page = error.read().decode("utf-8", "replace")
+            raise Refused(f"{path}: {error.code} {' '.join(_Forms(page).errors) or page[:200]}") from error
 
     def send(self, page, action, **changed):
         """Opens `page` and submits the form whose action starts with `action`, overriding these fields; None clears
         a checkbox. Ignores search forms. Returns the next page."""
-        forms = [f for f in _Forms(self.get(page)).all if f[2] == "post" and f[0].split("?")[0].startswith(action)]
+        forms = [
+            form
+            for form in _Forms(self.get(page)).all
+            if form[2] == "post" and form[0].split("?")[0].startswith(action)
+        ]
         if not forms:
             raise Refused(f"{page} has no form for {action}")
-        url, fields, _ = next((f for f in forms if f[0].split("?")[0] == action), forms[0])
+        url, fields, _ = next((form for form in forms if form[0].split("?")[0] == action), forms[0])
         return self.get(url, {name: value for name, value in {**fields, **changed}.items() if value is not None})

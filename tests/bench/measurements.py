@@ -20,20 +20,20 @@ def ratio(figure, other):
     return figure / other if other else math.nan
 
 
-def report_figure(what, value, unit=""):
+def report_figure(label, value, unit=""):
     """For a figure that has no target."""
-    print(f"  {what}: {value:.2f}{unit}", flush=True)
+    print(f"  {label}: {value:.2f}{unit}", flush=True)
 
 
-def check_threshold(what, value, bound, unit="", at_least=False):
+def check_threshold(label, value, bound, unit="", at_least=False):
     good = SHORT or (value >= bound if at_least else value <= bound)
     print(
-        f"  {what}: {value:.2f}{unit} ({'floor' if at_least else 'ceiling'} {bound}{unit})"
+        f"  {label}: {value:.2f}{unit} ({'floor' if at_least else 'ceiling'} {bound}{unit})"
         f"{', not judged' if SHORT else '' if good else '   MISSED'}",
         flush=True,
     )
     if not good:
-        misses.append(what)
+        misses.append(label)
 
 
 def first_difference(ours, theirs, where="the answer"):

@@ -19,12 +19,12 @@ async function ask(...args) {
 
 const rowOf = (page, email) => page.locator('#grants tr', { hasText: email });
 
-// How long after the grant's last change its row was there. Both clocks are this machine's.
+// Checks how long after the grant's last change its row appeared. Both clocks are this machine's.
 async function assertQuick(row, screen) {
   await row.waitFor();
   const late = Date.now() - Date.parse(await row.locator('time').getAttribute('datetime'));
   console.log(`${screen}: in the table ${late} ms after the grant was confirmed`);
-  assert.ok(late < 60_000, `${late} ms`); // a second, but for a busy machine
+  assert.ok(late < 60_000, `${late} ms`); // usually a second; the limit allows for a busy machine
 }
 
 async function checkLiveTable(page, screen, checkPage) {
@@ -33,7 +33,7 @@ async function checkLiveTable(page, screen, checkPage) {
   await ask('pass', first);
   await assertQuick(page.locator('#grants tr.open', { hasText: first }), screen);
 
-  // paused, nothing moves; a button says how much waits, and shows it
+  // While the table is paused no row is added. A button counts the new rows, and shows them.
   await page.getByRole('button', { name: 'Pause' }).click();
   await ask('pass', second);
   const showNew = page.getByRole('button', { name: /Show new rows: \d/ });
@@ -89,7 +89,7 @@ await onEachScreen(site, async (page, screen) => {
   await page.goto(`${site}/admin/audit-log?action=sync`);
   await page.locator('summary', { hasText: 'Details' }).first().click();
   await checkPage('audit-log');
-}, [/422/, // a code alone opens no account with a role
+}, [/422/, // 422: staff cannot sign in with an access code alone
   /net::ERR_(CONNECTION_REFUSED|INCOMPLETE_CHUNKED_ENCODING|CONNECTION_RESET|EMPTY_RESPONSE)/]); // while the gateway is down
 
 process.stdin.destroy(); // else it would keep this script alive

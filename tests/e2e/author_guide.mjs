@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { launch, screens } from './browser.mjs';
 import { followSteps, otherCase, see, stepsOf } from './guide.mjs';
-import { asked, backstage } from './live_helpers.mjs';
+import { scenario, backstage } from './live_helpers.mjs';
 import { reloadUntil } from './visit_helpers.mjs';
 
 const [site, images] = process.argv.slice(2);
@@ -21,7 +21,7 @@ const inTurn = (...actions) => async (page) => {
   for (const action of actions) await action(page).then(() => page.waitForLoadState());
 };
 const inMinutes = (minutes) => new Date(Date.now() + minutes * 60_000).toISOString().slice(0, 16);
-const openCourse = open(`/admin/courses/${asked.course}`);
+const openCourse = open(`/admin/courses/${scenario.course}`);
 const openContact = (name) => inTurn(open('/admin/students'), link(name));
 const openEvent = (title) => inTurn(open('/admin/events'), link(title));
 
@@ -39,7 +39,7 @@ async function joinTeam(page) {
   const member = await signIn(await backstage('accept_team_invitation'));
   await inTurn((theirs) => theirs.goto(invitation), press(/./))(member);
   await member.close();
-  await page.goto(`${site}/admin/courses/${asked.course}/team`);
+  await page.goto(`${site}/admin/courses/${scenario.course}/team`);
 }
 
 const openRowMenu = (text) => (page) => page.locator('tr[id^=lesson-]', { hasText: text }).first().locator('.menu > summary').click();
@@ -202,27 +202,27 @@ const later = {
     },
     'Change the keys': { 0: openCourse, 'Client secret': 'sandbox-secret', 'Project API key': see, 3: shows('API keys saved.') },
     'Start a new cohort': {
-      0: cast('copy_on_stepik'), 'Stepik course ID': String(asked.copy), 'First unlock date of the copy': inMinutes(60 * 24 * 7).slice(0, 10),
-      'Copy settings from': (page) => page.getByLabel('Copy settings from').selectOption(String(asked.course)),
+      0: cast('copy_on_stepik'), 'Stepik course ID': String(scenario.copy), 'First unlock date of the copy': inMinutes(60 * 24 * 7).slice(0, 10),
+      'Copy settings from': (page) => page.getByLabel('Copy settings from').selectOption(String(scenario.course)),
       2: (page) => page.getByLabel('copy it anyway').check(), // the guide to selling has made the course require a purchase
       3: inTurn(soonShows(/^[1-9]\d* of \d+ videos/), link('Team'), shows('Clara Curator')),
     },
     'Archive a course': { 1: shows('This course is archived.'), 2: shows('Course restored.') },
     'Transfer a course': {
-      0: inTurn(signInAs('sign_in_again'), open(`/admin/courses/${asked.copy}`)), 'Email of the new author': 'heir@example.org',
+      0: inTurn(signInAs('sign_in_again'), open(`/admin/courses/${scenario.copy}`)), 'Email of the new author': 'heir@example.org',
       'Cancel course transfer': see, 2: openOfferAsRecipient,
       'Client ID': 'heir-client', 'Client secret': 'heir-secret', 'Project API key': 'sandbox-key', 3: shows('API keys saved.'),
     },
   },
 };
 
-const sections = [plans, later].flatMap(Object.entries).flatMap(([guide, some]) => Object.entries(some).map((one) => [guide, ...one]));
+const sections = [plans, later].flatMap(Object.entries).flatMap(([guide, guideSections]) => Object.entries(guideSections).map((section) => [guide, ...section]));
 const written = readdirSync(new URL('../../docs/guide/en', import.meta.url)).map((file) => file.replace('.md', ''))
   .flatMap((guide) => Object.keys(stepsOf(guide)).map((section) => `${guide}: ${section}`));
 const failures = [];
 try {
   assert.deepEqual([...sections.map(([guide, section]) => `${guide}: ${section}`), ...elsewhere].sort(), written.sort());
-  const page = await signIn(asked.link);
+  const page = await signIn(scenario.link);
   for (const [guide, section, plan] of sections) {
     await followSteps(page, stepsOf(guide)[section], plan).catch(async (error) => {
       failures.push(`${guide}: ${section}: ${error.message.slice(0, 400)}\n${page.url()}\n${(await page.getByRole('main').innerText()).replace(/\s+/g, ' ')}`);

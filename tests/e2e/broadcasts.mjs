@@ -1,14 +1,14 @@
-// Broadcasts to students, a part of tests/e2e/test_staff.py with a mail server of its own: node broadcasts.mjs SITE
-// PICTURES WHAT Of the four students who are stuck, Olga has the bot, Petro and Rita have only email, and Sam wants no
-// broadcasts.
+// Broadcasts to students, a part of tests/e2e/test_staff.py with a mail server of its own.
+// Usage: broadcasts.mjs SITE PICTURES SCENARIO
+// Of the four stuck students, Olga has the bot, Petro and Rita have only email, and Sam wants no broadcasts.
 import assert from 'node:assert/strict';
 import { SMTPServer } from 'smtp-server';
 import { assertAccessibleOn } from './axe.mjs';
 import { onEachScreen } from './browser.mjs';
 import { signIn } from './sign_in.mjs';
 
-const [site, images, what] = process.argv.slice(2);
-const { port, chat, lesson, author, rita } = JSON.parse(what);
+const [site, images, scenarioJson] = process.argv.slice(2);
+const { port, chat, lesson, author, rita } = JSON.parse(scenarioJson);
 
 const emails = [];
 const decoded = (text) => Buffer.from(text.replace(/=\r\n/g, '').replace(/=([0-9A-F]{2})/g, (_, hex) =>
@@ -20,7 +20,7 @@ const server = new SMTPServer({
     // The headers of the text part and the heading come before the text.
     const [head, , , ...body] = Buffer.concat(await stream.toArray()).toString().split('\r\n\r\n');
     const to = session.envelope.rcptTo[0].address.split('@')[0];
-    // The people of the scripts before this one get the notifications that have waited for a mail server.
+    // People of earlier tests get the notifications that have waited for a mail server. Those are ignored.
     if (['olga', 'petro', 'rita', 'sam', 'tom', 'ulla'].includes(to)) emails.push({ to, head, text: decoded(body.join('\r\n\r\n')) });
     done();
   },
@@ -29,8 +29,8 @@ await new Promise((listening) => { server.listen(port, '127.0.0.1', listening); 
 const inTelegram = async () => (await (await fetch(chat)).json()).messages.filter((m) => m.text?.includes('Hello, Olga!') && m.text.includes('giving you trouble'));
 
 async function waitUntilSent(page, result) {
-  for (let attempt_count = 0; !await page.getByRole('status').getByText(result).isVisible(); ++attempt_count) {
-    assert.ok(attempt_count < 200, `the page says: ${await page.getByRole('status').textContent()}`);
+  for (let attempt = 0; !await page.getByRole('status').getByText(result).isVisible(); ++attempt) {
+    assert.ok(attempt < 200, `the page says: ${await page.getByRole('status').textContent()}`);
     await page.waitForTimeout(300);
     await page.reload();
   }
@@ -45,7 +45,7 @@ async function messageStuckStudents(page, checkPage) {
   const [sent] = await Promise.all([page.waitForRequest((r) => r.method() === 'POST'), page.getByRole('button', { name: 'Send to 3 students' }).click()]);
   await page.getByRole('heading', { name: 'Need a hand?', level: 1 }).waitFor();
   assert.equal(clicks, 2);
-  console.log(`from Today to the letter for all who are stuck: ${clicks} clicks`);
+  console.log(`from Today to the broadcast for all who are stuck: ${clicks} clicks`);
   const again = await page.evaluate((body) => Promise.all([1, 2].map(async () =>
     (await fetch('/admin/new-message', { method: 'POST', body: new URLSearchParams(body) })).url)), sent.postData());
   assert.deepEqual(again, [page.url(), page.url()]);
@@ -153,5 +153,5 @@ await onEachScreen(site, async (page, screen) => {
   };
   await signIn(page, site, '/admin', author);
   for (const step of screen === 'desk' ? [messageStuckStudents] : [offerToRita, enableAutomation, scheduleAndCancel]) await step(page, checkPage);
-}, [/400 \(Bad Request\)/, /422/]); // and a code alone opens no account with a role
+}, [/400 \(Bad Request\)/, /422/]); // 422: staff cannot sign in with an access code alone
 server.close();

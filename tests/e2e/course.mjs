@@ -1,4 +1,4 @@
-// course.mjs SITE PICTURES WHAT: the browser's part of tests/e2e/test_course.py. On the first screen the course is
+// course.mjs SITE PICTURES SCENARIO: the browser's part of tests/e2e/test_course.py. On the first screen the course is
 // connected from nothing, by ten clicks and fields at most; then, on both, its keys are given again, and videos and
 // rules change.
 import assert from 'node:assert/strict';
@@ -10,8 +10,8 @@ import { assertAccessibleOn } from './axe.mjs';
 import { onEachScreen } from './browser.mjs';
 import { signIn } from './sign_in.mjs';
 
-const [site, images, what] = process.argv.slice(2);
-const { email, code, course, student, found, group, single, videos, sandbox } = JSON.parse(what);
+const [site, images, scenarioJson] = process.argv.slice(2);
+const { email, code, course, student, found, group, single, videos, sandbox } = JSON.parse(scenarioJson);
 await mkdir(images, { recursive: true });
 const table = (rows) => rows.map(([, media, subscription, title]) => `${title}\t1\t${media}\t${subscription}`).join('\n');
 
@@ -21,7 +21,7 @@ async function selectInMenu(page, lesson, name) {
 }
 const openLessons = (page) => page.getByRole('link', { name: /^Lessons/ }).click();
 
-// Led by what each page offers first. The lessons come from Stepik meanwhile, and the step to their videos by itself.
+// Follows the first action that each page offers. The link to the videos appears once the lessons have come from Stepik.
 async function connectFirstCourse(page, checkPage) {
   let taken = 0;
   const press = async (role, name) => {
@@ -141,7 +141,7 @@ await onEachScreen(site, async (page, screen) => {
   await page.getByText('Boomstream rejected this API key.').waitFor();
   assert.equal(await page.getByLabel('Client ID').inputValue(), 'sandbox-client');
   assert.equal(await page.getByLabel('Client secret').inputValue(), '');
-  assert.ok(!(await page.content()).includes('wrong-secret'), 'a secret stands in the page');
+  assert.ok(!(await page.content()).includes('wrong-secret'), 'a secret is in the page');
   await checkPage('connect-wrong');
   await enterCredentials('sandbox-secret', 'sandbox-key', 'NOSUCH');
   await page.getByText('No subscription with this code').waitFor();
@@ -204,16 +204,16 @@ await onEachScreen(site, async (page, screen) => {
   await checkPage('rules');
 
   // the author's endpoint receives a webhook and verifies its signature
-  const heard = [];
-  const program = createServer(async (request, response) => {
-    heard.push({ headers: request.headers, body: Buffer.concat(await request.toArray()).toString() });
+  const deliveries = [];
+  const endpoint = createServer(async (request, response) => {
+    deliveries.push({ headers: request.headers, body: Buffer.concat(await request.toArray()).toString() });
     response.end('thanks');
   }).listen(0, '127.0.0.1');
-  await once(program, 'listening');
+  await once(endpoint, 'listening');
   await page.locator('.settings > summary').click();
   await page.getByRole('link', { name: 'Webhooks' }).click();
   if (!isFirst) await page.getByText('New webhook').click();
-  await page.getByLabel('Endpoint URL').fill(`http://127.0.0.1:${program.address().port}/hook`);
+  await page.getByLabel('Endpoint URL').fill(`http://127.0.0.1:${endpoint.address().port}/hook`);
   await page.getByRole('button', { name: 'Create webhook' }).click();
   const secret = await page.locator('.code').textContent();
   await checkPage('webhook-secret');
@@ -224,15 +224,15 @@ await onEachScreen(site, async (page, screen) => {
     assert.ok(reloads < 300, 'the test event was never delivered');
     await page.reload();
   }
-  const { headers, body } = heard.find((h) => JSON.parse(h.body).type === 'webhook_test');
+  const { headers, body } = deliveries.find((h) => JSON.parse(h.body).type === 'webhook_test');
   const signed = `${headers['webhook-id']}.${headers['webhook-timestamp']}.${body}`;
   const signature = createHmac('sha256', Buffer.from(secret.slice(6), 'base64')).update(signed).digest('base64');
   assert.equal(headers['webhook-signature'], `v1,${signature}`);
   await checkPage('webhook');
   await page.getByRole('main').getByRole('link', { name: 'Webhooks' }).click();
   await checkPage('webhooks');
-  program.close();
-  program.closeAllConnections();
+  endpoint.close();
+  endpoint.closeAllConnections();
 
   // a new student, whom Stepik knows by email
   await page.goto(`${site}/admin/students`);
@@ -249,6 +249,6 @@ await onEachScreen(site, async (page, screen) => {
   await page.getByRole('button', { name: 'Link this account' }).click();
   await page.getByText('Done.').waitFor();
   assert.equal(await page.getByLabel('Stepik ID', { exact: true }).inputValue(), String(found[screen].user));
-  console.log(`${screen}: connected, mapped and ruled, a program told, a student found`);
+  console.log(`${screen}: connected the course, mapped videos, saved a rule, received a webhook, found a student`);
 }, [/the server responded with a status of 422/], // what is rejected on purpose
 [sandbox]); // the player

@@ -50,7 +50,7 @@ async function passAndWatch(page) {
   await page.waitFor('nav.bar');
   const lesson = await until('Boris has his course', async () => {
     await page.goto(`${site}/dashboard`);
-    return page.evaluate(() => [...document.querySelectorAll('[data-lesson]')].find((one) => one.textContent.includes('A calculator'))?.dataset.lesson.split('-')[1]);
+    return page.evaluate(() => [...document.querySelectorAll('[data-lesson]')].find((row) => row.textContent.includes('A calculator'))?.dataset.lesson.split('-')[1]);
   });
   const [{ user }] = (await (await fetch(`${sandbox}/control/students?course=${COURSE}`)).json()).students;
   await fetch(`${sandbox}/control/pass`, { method: 'POST', body: JSON.stringify({ course: COURSE, user, lesson: Number(lesson) }) });

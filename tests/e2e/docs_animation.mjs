@@ -40,13 +40,13 @@ async function capture(page) {
 async function capturePlayback(site) {
   await site.locator('form.poster button').click();
   const video = site.frameLocator('iframe.player').locator('video');
-  await video.evaluate((one) => new Promise((moved) => { one.addEventListener('timeupdate', () => one.currentTime > 0.3 && moved()); }));
-  await video.evaluate((one) => { one.playbackRate = 0; });
+  await video.evaluate((element) => new Promise((moved) => { element.addEventListener('timeupdate', () => element.currentTime > 0.3 && moved()); }));
+  await video.evaluate((element) => { element.playbackRate = 0; });
   const frames = [];
   for (let frame = 0; frame < 5 * FRAMES_PER_SECOND; frame += 1) {
-    await video.evaluate((one, time) => new Promise((shown) => {
-      one.requestVideoFrameCallback(shown);
-      one.currentTime = time;
+    await video.evaluate((element, time) => new Promise((shown) => {
+      element.requestVideoFrameCallback(shown);
+      element.currentTime = time;
     }), 0.5 + (3 * frame) / FRAMES_PER_SECOND);
     frames.push(await capture(site));
   }

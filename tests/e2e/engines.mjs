@@ -11,13 +11,13 @@ import { flags } from './browser.mjs';
 const TIMEOUT_MS = 90_000;
 
 // Polls `probe` until it returns something. A page that is loading may make it throw meanwhile.
-export async function until(what, probe, timeout = TIMEOUT_MS) {
+export async function until(description, probe, timeout = TIMEOUT_MS) {
   let last;
   for (const end = Date.now() + timeout; Date.now() < end; await delay(100)) {
     last = await probe().catch((error) => error);
     if (last && !(last instanceof Error)) return last;
   }
-  throw new Error(`in vain: ${what}; last: ${last}`);
+  throw new Error(`timed out waiting for: ${description}; last result: ${last}`);
 }
 
 // A driver has goto(url), switchToNewestWindow(), screenshot() and close(). Its evaluate(frames, fn, args), click(frames,
@@ -33,7 +33,7 @@ async function puppeteerDriver(options) {
     evaluate: async (frames, fn, args) => (await frameOf(frames)).evaluate(fn, ...args),
     click: async (frames, selector) => (await frameOf(frames)).click(selector),
     type: async (frames, selector, text) => (await frameOf(frames)).type(selector, text),
-    async switchToNewestWindow() { page = await until('a new window', async () => (await browser.pages()).find((one) => !known.includes(one))); },
+    async switchToNewestWindow() { page = await until('a new window', async () => (await browser.pages()).find((tab) => !known.includes(tab))); },
     screenshot: () => page.screenshot(),
     close: () => browser.close(),
   };
@@ -70,7 +70,7 @@ async function webKitDriver(args) {
     type: async (frames, selector, text) => (await enter(frames)).findElement(By.css(selector)).sendKeys(text),
     async switchToNewestWindow() {
       const current = await driver.getWindowHandle();
-      await driver.switchTo().window(await until('a new window', async () => (await driver.getAllWindowHandles()).find((one) => one !== current)));
+      await driver.switchTo().window(await until('a new window', async () => (await driver.getAllWindowHandles()).find((handle) => handle !== current)));
     },
     screenshot: async () => Buffer.from(await driver.takeScreenshot(), 'base64'),
     close: () => driver.quit(),
@@ -91,7 +91,7 @@ const drivers = {
 // Marks the first visible element with this selector and text, so that any driver can find it.
 function markTarget(selector, text) {
   document.querySelector('[data-test-target]')?.removeAttribute('data-test-target');
-  const found = [...document.querySelectorAll(selector)].find((one) => one.getClientRects().length > 0 && one.textContent.includes(text) && !one.disabled);
+  const found = [...document.querySelectorAll(selector)].find((element) => element.getClientRects().length > 0 && element.textContent.includes(text) && !element.disabled);
   found?.setAttribute('data-test-target', '');
   found?.scrollIntoView({ block: 'nearest' });
   return Boolean(found) && document.readyState === 'complete';

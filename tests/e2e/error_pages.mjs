@@ -24,9 +24,9 @@ async function submitInvalidForms() {
     const action = form.getAttribute('action');
     const response = await fetch(action, { method: 'POST', body: form.enctype === 'multipart/form-data' ? data : new URLSearchParams(data) });
     const page = new DOMParser().parseFromString(await response.text(), 'text/html');
-    const addFailure = (what) => out.faults.push(`${action} (${lines.map((line) => line.name).slice(0, 3)}): ${what}`);
+    const addFailure = (fault) => out.faults.push(`${action} (${lines.map((line) => line.name).slice(0, 3)}): ${fault}`);
     out.sent += 1;
-    const back = [...page.forms].find((one) => one.getAttribute('action') === action && one.querySelector('[role=alert]'));
+    const back = [...page.forms].find((candidate) => candidate.getAttribute('action') === action && candidate.querySelector('[role=alert]'));
     if (response.status < 400 || response.status >= 500) addFailure(`status ${response.status}`);
     else if (!back) addFailure('the form is gone, or the error is not in it');
     else if (back.querySelector('#again')) { // the page that asks for one field again
@@ -55,9 +55,9 @@ export async function checkFormErrors(page, addresses) {
   return errors;
 }
 
-// Each of `paths` that returns 403 or 404 has the layout `frame` ('admin' or 'student') and says what `says` has for
-// its status. At least `least` of them do answer so.
-export async function checkErrorPages(page, who, paths, { frame, says: message, least: minimum }) {
+// Each of `paths` that returns 403 or 404 has the layout `frame` ('admin' or 'student') and matches `textByStatus`.
+// At least `minRefused` of them must return such a status.
+export async function checkErrorPages(page, role, paths, { frame, textByStatus, minRefused }) {
   const answers = await page.evaluate(async (all) => {
     const out = [];
     for (const path of all) {
@@ -71,8 +71,8 @@ export async function checkErrorPages(page, who, paths, { frame, says: message, 
     }
     return out;
   }, paths);
-  assert.ok(answers.length >= minimum, `${who}: only ${answers.length} of ${paths.length} paths are refused`);
-  console.log(`${who}: ${answers.length} pages are missing or forbidden`);
-  return answers.filter((a) => a.frame !== frame || !message[a.status]?.test(a.text))
-    .map((a) => `${who} ${a.path}: ${a.status} in the frame ${a.frame} says ${a.text.trim()}`);
+  assert.ok(answers.length >= minRefused, `${role}: only ${answers.length} of ${paths.length} paths are refused`);
+  console.log(`${role}: ${answers.length} pages are missing or forbidden`);
+  return answers.filter((a) => a.frame !== frame || !textByStatus[a.status]?.test(a.text))
+    .map((a) => `${role} ${a.path}: ${a.status} in the frame ${a.frame} says ${a.text.trim()}`);
 }

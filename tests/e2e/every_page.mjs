@@ -1,4 +1,4 @@
-// every_page.mjs SITE PICTURES WHAT: the browser's part of tests/e2e/test_every_page.py.
+// every_page.mjs SITE PICTURES SCENARIO: the browser's part of tests/e2e/test_every_page.py.
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { assertAccessible, assertAccessibleInBothThemes } from './axe.mjs';
@@ -6,8 +6,8 @@ import { launch, screens } from './browser.mjs';
 import { checkFormErrors, checkErrorPages } from './error_pages.mjs';
 import { signIn } from './sign_in.mjs';
 
-const [site, images, what] = process.argv.slice(2);
-const { screen, email, code, course, lesson, student, other, redrive, routes, notifications: notifications, letter: broadcast, channel, post, others, rewards, boxOffice } = JSON.parse(what);
+const [site, images, scenarioJson] = process.argv.slice(2);
+const { screen, email, code, course, lesson, student, other, redrive, routes, notifications, broadcast, channel, post, others, rewards, boxOffice } = JSON.parse(scenarioJson);
 await mkdir(images, { recursive: true });
 
 // Routes that do not return a page.
@@ -59,7 +59,7 @@ const queries = {
 };
 // Expected errors: an unknown link, and a form from a signed-out user.
 const refused = { '/connect/telegram': 404, 'a large form': 413, 'dead ends': 404 };
-const leadsOn = ['/login', '/login/password', '/login/link', '/login/email', '/login/email/link', '/login/add-method']; // who is signed in
+const redirectingRoutes = ['/login', '/login/password', '/login/link', '/login/email', '/login/email/link', '/login/add-method']; // for a signed-in user
 // Screenshots of the students' main pages.
 const shown = { '/': 'home', '/dashboard': 'dashboard', '/lessons/{id}': 'lesson' };
 
@@ -133,7 +133,7 @@ async function sellSomething(page) {
   filled['{product}'] = filled['{id}'].products = await putOnSale(page, 'Python: all lessons at once', '1500');
 }
 
-// By the link in a notification. The profile then has a sender to list.
+// Blocks a sender by the link in a notification, so that the profile has one to list.
 async function blockSender(page) {
   await page.goto(`${site}/block-sender?token=${notifications[0]}`);
   await page.getByRole('button', { name: 'Block this sender' }).click();
@@ -161,7 +161,7 @@ async function firstVisit(browser, cookies, address) {
   page.setDefaultTimeout(120_000);
   await page.goto(`${site}${address}`);
   const bytes = await page.evaluate(() => [...performance.getEntriesByType('navigation'), ...performance.getEntriesByType('resource')]
-    .filter((one) => one.initiatorType !== 'img' && !one.name.endsWith('.woff2')).reduce((sum, one) => sum + one.transferSize, 0));
+    .filter((entry) => entry.initiatorType !== 'img' && !entry.name.endsWith('.woff2')).reduce((sum, entry) => sum + entry.transferSize, 0));
   await context.close();
   return bytes;
 }
@@ -172,20 +172,20 @@ async function findDeadEnds(browser, page) {
   const unknown = (route) => route.replace(/\{(course_id|lesson_id)\}|(?<=lessons\/)\{id\}/g, '987654').replace(/\{[a-z_]+\}/g, '01900000-0000-7000-8000-000000000000');
   const missing = [...routes.filter((r) => r.includes('{') && !/^\/(app|play|posters|covers)\/|(poster|\.ics|\.m3u8)$/.test(r)).map(unknown), '/admin/no/such/page', '/no/such/page'];
   const ofStaff = pages.filter(isStaffRoute).map(urlOf);
-  const out = await checkErrorPages(page, 'admin', missing.filter(isStaffRoute), { frame: 'admin', says: { 404: /may be incorrect/ }, least: 15 });
-  for (const [who, paths, expected] of [
-    ['student', [...missing, ...ofStaff], { frame: 'student', says: { 403: /ask its author/, 404: /URL may be incorrect|Ask (the author|the sender|the course author)|ask the sender|find its code under/ }, least: 60 }],
-    ['member', [...missing.filter(isStaffRoute), ...ofStaff], { frame: 'admin', least: 40,
-      says: { 403: /(need the “\w[^”]*” permission|Ask the author)[^]*Author of “[^]*Boris/, 404: /Author of “[^]*Boris/ } }],
-    ['support', ofStaff, { frame: 'admin', says: { 403: /Site administrator: Anna/, 404: /Site administrator: Anna/ }, least: 10 }],
+  const out = await checkErrorPages(page, 'admin', missing.filter(isStaffRoute), { frame: 'admin', textByStatus: { 404: /may be incorrect/ }, minRefused: 15 });
+  for (const [role, paths, expected] of [
+    ['student', [...missing, ...ofStaff], { frame: 'student', textByStatus: { 403: /ask its author/, 404: /URL may be incorrect|Ask (the author|the sender|the course author)|ask the sender|find its code under/ }, minRefused: 60 }],
+    ['member', [...missing.filter(isStaffRoute), ...ofStaff], { frame: 'admin', minRefused: 40,
+      textByStatus: { 403: /(need the “\w[^”]*” permission|Ask the author)[^]*Author of “[^]*Boris/, 404: /Author of “[^]*Boris/ } }],
+    ['support', ofStaff, { frame: 'admin', textByStatus: { 403: /Site administrator: Anna/, 404: /Site administrator: Anna/ }, minRefused: 10 }],
   ]) {
     const theirs = await (await browser.newContext({ locale: 'en-GB' })).newPage();
     theirs.setDefaultTimeout(120_000);
-    await signIn(theirs, site, '/profile', others[who]);
-    out.push(...await checkErrorPages(theirs, who, paths, expected));
-    await theirs.goto(`${site}${who === 'member' ? '/admin/students' : '/admin/school'}`);
-    if (who === 'member') await theirs.getByText('You need the “Students” permission').waitFor();
-    await assertAccessible(theirs, `a page that is forbidden to a ${who}`);
+    await signIn(theirs, site, '/profile', others[role]);
+    out.push(...await checkErrorPages(theirs, role, paths, expected));
+    await theirs.goto(`${site}${role === 'member' ? '/admin/students' : '/admin/school'}`);
+    if (role === 'member') await theirs.getByText('You need the “Students” permission').waitFor();
+    await assertAccessible(theirs, `a page that is forbidden to a ${role}`);
     await theirs.context().close();
   }
   return [...out, ...await checkFormErrors(page, [...ofStaff, '/profile/api-keys'].map((path) => site + path))];
@@ -210,7 +210,7 @@ try {
   await assertAccessible(page, 'login before signing in');
   await signIn(page, site, '/admin/grants', { email, code });
 
-  // Something to look at.
+  // Creates a sample for each page that needs one.
   await page.goto(`${site}/admin/students/import`);
   await page.getByLabel('Or paste it here').fill(`email,first_name\nnew-${screen}@example.org,New\nnobody,Nobody\n`);
   await page.getByRole('button', { name: 'Preview import' }).click();
@@ -255,7 +255,7 @@ try {
   await blockSender(page);
 
   for (route of pages) {
-    if (leadsOn.includes(route)) continue;
+    if (redirectingRoutes.includes(route)) continue;
     const response = await page.goto(`${site}${urlOf(route)}`);
     if (response.status() !== (refused[route] ?? 200)) {
       errors.push(`${screen} ${route}: ${response.status()}`);

@@ -1,12 +1,12 @@
-// free_course.mjs SITE PICTURES GIVEN: the browser's part of tests/e2e/test_free_course.py.
+// free_course.mjs SITE PICTURES SCENARIO: the browser's part of tests/e2e/test_free_course.py.
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { assertAccessibleOn } from './axe.mjs';
 import { forgetCookies, onEachScreen } from './browser.mjs';
 import { signIn, signInByLink } from './sign_in.mjs';
 
-const [site, images, given] = process.argv.slice(2);
-const { course, lessons, people, sandbox } = JSON.parse(given);
+const [site, images, scenarioJson] = process.argv.slice(2);
+const { course, lessons, people, sandbox } = JSON.parse(scenarioJson);
 await mkdir(images, { recursive: true });
 
 async function control(path, body) {

@@ -27,7 +27,7 @@ await new Promise((listening) => server.listen(Number(port), '127.0.0.1', listen
 
 await onEachScreen(site, async (page, screen) => {
   let taps = 0;
-  const tap = async (what) => { taps += 1; await what.click(); };
+  const tap = async (control) => { taps += 1; await control.click(); };
   const link = (name) => page.getByRole('link', { name }).first();
   const button = (name) => page.getByRole('button', { name }).first();
   const checkPage = async (name) => {

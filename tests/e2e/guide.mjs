@@ -48,7 +48,7 @@ async function click(page, target) {
 async function use(page, label, action) {
   if (action === otherCase) return;
   const found = locatorsOf(page, label);
-  await Object.values(found).reduce((any, one) => any.or(one)).first().waitFor();
+  await Object.values(found).reduce((any, locator) => any.or(locator)).first().waitFor();
   const has = async (kind) => await found[kind].count() > 0;
   if (typeof action === 'function') await action(page);
   else if (typeof action === 'string') {

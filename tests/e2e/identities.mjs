@@ -14,7 +14,7 @@ const newKey = (type, options) => ({ ...generateKeyPairSync(type, options).priva
 
 class Issuer {
   constructor(client, alg, people) {
-    Object.assign(this, { client, alg, people, as: null });
+    Object.assign(this, { client, alg, people, signsInAs: null });
   }
 
   async start() {
@@ -24,7 +24,7 @@ class Issuer {
     this.changeKeys();
   }
 
-  // Beside the key in use a kind that the site does not know.
+  // Rotates the signing key. The key set also has an Ed25519 key, a type that the site does not support.
   changeKeys() {
     const people = this.people;
     this.provider = new Provider(this.url, {
@@ -53,7 +53,7 @@ class Issuer {
 
   answer(request, response) {
     if (!request.url.startsWith('/interaction/')) return this.serve(request, response);
-    const result = this.as ? { login: { accountId: this.as } } : { error: 'access_denied' };
+    const result = this.signsInAs ? { login: { accountId: this.signsInAs } } : { error: 'access_denied' };
     return this.provider.interactionFinished(request, response, result);
   }
 }
@@ -133,15 +133,15 @@ console.log(JSON.stringify({ google: google.url, telegram: telegram.url }));
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 const { stepik, newcomer } = JSON.parse((await lines.next()).value);
 
-const dashboard = (page) => assert.equal(page.url, `${site}/dashboard`, page.text);
+const assertOnDashboard = (page) => assert.equal(page.url, `${site}/dashboard`, page.text);
 const expectText = (page, text) => assert.ok(page.text.includes(text), `${page.url} does not say "${text}":\n${page.text}`);
 
 // Anna uses an account here. Google's assertion about her email alone does not open it.
 const anna = new Browser();
 await anna.signInByCode('anna@example.org', '123456789');
-google.as = 'g-anna';
+google.signsInAs = 'g-anna';
 expectText(await new Browser().signIn('google'), 'the same email address as this Google account');
-telegram.as = 't-anna';
+telegram.signsInAs = 't-anna';
 expectText(await new Browser().signIn('telegram'), 'This Telegram account is not linked to any user');
 
 for (const provider of ['google', 'telegram', 'stepik']) {
@@ -149,16 +149,16 @@ for (const provider of ['google', 'telegram', 'stepik']) {
   assert.equal(page.url, `${site}/profile/identities`, page.text);
   expectText(page, { google: 'anna@example.org', telegram: 'anna_tg', stepik: String(stepik) }[provider]);
 }
-for (const provider of ['google', 'telegram', 'stepik']) dashboard(await new Browser().signIn(provider, stepik));
+for (const provider of ['google', 'telegram', 'stepik']) assertOnDashboard(await new Browser().signIn(provider, stepik));
 console.log('linked, and signed in by each');
 
 google.changeKeys();
 telegram.changeKeys();
-for (const provider of ['google', 'telegram']) dashboard(await new Browser().signIn(provider));
+for (const provider of ['google', 'telegram']) assertOnDashboard(await new Browser().signIn(provider));
 console.log('signed in after the keys changed');
 
-// Nobody has made an account for who has just enrolled: Stepik's assertion is enough, now and later.
-for (let times = 0; times < 2; times += 1) dashboard(await new Browser().signIn('stepik', newcomer));
+// A student who has just enrolled has no account yet: Stepik's assertion is enough, now and later.
+for (let times = 0; times < 2; times += 1) assertOnDashboard(await new Browser().signIn('stepik', newcomer));
 console.log('enrolled, and in');
 
 const boris = new Browser();
@@ -166,11 +166,11 @@ await boris.signInByCode('boris@example.org', '223456789');
 for (const provider of ['google', 'telegram', 'stepik'])
   expectText(await boris.link(provider, stepik), 'is linked to another user');
 
-google.as = null;
+google.signsInAs = null;
 expectText(await new Browser().signIn('google'), 'Sign-in with Google was cancelled');
-google.as = 'g-vera';
-dashboard(await new Browser().signIn('google')); // nobody has her email: she is new here
-google.as = 'g-anna';
+google.signsInAs = 'g-vera';
+assertOnDashboard(await new Browser().signIn('google')); // nobody has her email: she is new here
+google.signsInAs = 'g-anna';
 await anna.unlink('google');
 expectText(await new Browser().signIn('google'), 'the same email address as this Google account');
 console.log('refused, created, unlinked');

@@ -1,15 +1,15 @@
-// import.mjs SITE PICTURES WHAT: the browser's part of tests/e2e/test_import.py.
+// import.mjs SITE PICTURES SCENARIO: the browser's part of tests/e2e/test_import.py.
 import assert from 'node:assert/strict';
 import { mkdir, readFile } from 'node:fs/promises';
 import { assertAccessibleOn } from './axe.mjs';
 import { onEachScreen, showsBriefly } from './browser.mjs';
 import { signIn } from './sign_in.mjs';
 
-const [site, images, what] = process.argv.slice(2);
-const { email, code, rows, brake } = JSON.parse(what);
+const [site, images, scenarioJson] = process.argv.slice(2);
+const { email, code, rows, brake } = JSON.parse(scenarioJson);
 await mkdir(images, { recursive: true });
 
-const controlThrottle = async (action) => assert.ok((await fetch(`${brake}/${action}`, { method: 'POST' })).ok, action);
+const controlBrake = async (action) => assert.ok((await fetch(`${brake}/${action}`, { method: 'POST' })).ok, action);
 
 await onEachScreen(site, async (page, screen) => {
   const checkPage = async (name) => {
@@ -35,7 +35,7 @@ await onEachScreen(site, async (page, screen) => {
   await page.getByText('A Boomstream code must have 9 digits, such as 123-456-789.').waitFor();
   await page.getByText('Ignored columns:').waitFor();
   await checkPage('looked-at');
-  await controlThrottle('hold');
+  await controlBrake('hold');
   await page.getByRole('button', { name: `Create ${rows.toLocaleString('en')} students` }).click();
   await page.getByRole('progressbar').waitFor();
   // The page reloads every second, and must stay still to be checked.
@@ -51,16 +51,16 @@ await onEachScreen(site, async (page, screen) => {
   await checkPage('running');
   await page.unroute(address);
   await page.goto(address);
-  await controlThrottle('release');
+  await controlBrake('release');
   await page.getByText('Done.').waitFor(); // by itself
   await checkPage('done');
   assert.ok((await page.getByLabel('Message to send').inputValue()).endsWith(`\n${site}/login`));
   const copy = page.getByRole('button', { name: 'Copy text' });
   await showsBriefly(copy, 'Copied', () => copy.click());
 
-  const coming = page.waitForEvent('download');
+  const download = page.waitForEvent('download');
   await page.getByRole('link', { name: 'Download results' }).click();
-  const file = await readFile(await (await coming).path(), 'utf8');
+  const file = await readFile(await (await download).path(), 'utf8');
   const lines = file.trimEnd().split('\r\n').map((l) => l.split(','));
   assert.equal(lines.length, 1 + rows + 2);
   const created = lines[1];

@@ -1,12 +1,12 @@
-// invite.mjs SITE PICTURES WHO: an author makes a link and invites an address; both guests get to a playing video on a phone.
+// invite.mjs SITE PICTURES SCENARIO: an author makes a link and invites an address; both guests get to a playing video on a phone.
 // tests/e2e/test_site.py runs it.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './axe.mjs';
 import { launch, screens, showsBriefly } from './browser.mjs';
 import { signIn } from './sign_in.mjs';
 
-const [site, images, who] = process.argv.slice(2);
-const { author, byLink, byAddress } = JSON.parse(who);
+const [site, images, scenarioJson] = process.argv.slice(2);
+const { author, byLink, byAddress } = JSON.parse(scenarioJson);
 
 const browser = await launch();
 const open = async (shape) => {

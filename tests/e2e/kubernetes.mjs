@@ -4,17 +4,17 @@ import {readFileSync} from "node:fs";
 const packages = {"postgresql.cnpg.io": "@kubernetes-models/cloudnative-pg"};
 const resources = JSON.parse(readFileSync(0, "utf8"));
 let errors = 0;
-for (let one of resources) {
-  const name = `${one.kind} ${one.metadata.name}`;
+for (let resource of resources) {
+  const name = `${resource.kind} ${resource.metadata.name}`;
   // No package has RabbitMQ's own schema, so only its pod template is validated.
-  if (one.kind === "RabbitmqCluster")
-    one = {apiVersion: "v1", kind: "Pod", metadata: one.metadata, spec: one.spec.override.statefulSet.spec.template.spec};
-  const group = one.apiVersion.includes("/") ? one.apiVersion.split("/")[0] : "";
+  if (resource.kind === "RabbitmqCluster")
+    resource = {apiVersion: "v1", kind: "Pod", metadata: resource.metadata, spec: resource.spec.override.statefulSet.spec.template.spec};
+  const group = resource.apiVersion.includes("/") ? resource.apiVersion.split("/")[0] : "";
   try {
-    const models = await import(`${packages[group] ?? "kubernetes-models"}/${one.apiVersion}/${one.kind}`);
-    new models[one.kind](one).validate();
-  } catch (why) {
-    console.log(`${name}: ${why.message}`);
+    const models = await import(`${packages[group] ?? "kubernetes-models"}/${resource.apiVersion}/${resource.kind}`);
+    new models[resource.kind](resource).validate();
+  } catch (error) {
+    console.log(`${name}: ${error.message}`);
     errors++;
   }
 }

@@ -1,12 +1,12 @@
 // The browser's part of live/test_launch.py.
 import assert from 'node:assert/strict';
-import { asked, backstage, waitForPlayback } from './live_helpers.mjs';
+import { scenario, backstage, waitForPlayback } from './live_helpers.mjs';
 import { inBrowser, reloadUntil } from './visit_helpers.mjs';
 
 const site = process.argv[2];
 
 await inBrowser('launch', async ({ signedIn, checkPage }) => {
-  const [author, buyer, viewer] = await Promise.all(['author', 'buyer', 'viewer'].map((who) => signedIn('desk', asked[who])));
+  const [author, buyer, viewer] = await Promise.all(['author', 'buyer', 'viewer'].map((role) => signedIn('desk', scenario[role])));
   const pages = new Set();
   const typed = [];
   let clicks = 0;
@@ -15,17 +15,17 @@ await inBrowser('launch', async ({ signedIn, checkPage }) => {
   const link = (name) => click(author.getByRole('link', { name, exact: true }).first());
   const press = (name) => click(author.getByRole('button', { name, exact: true }));
   const type = (label, text) => { typed.push(text); return author.getByLabel(label, { exact: true }).fill(text); };
-  const create = async (what) => { await click(author.locator('.create > summary')); await link(what); };
+  const create = async (menuEntry) => { await click(author.locator('.create > summary')); await link(menuEntry); };
 
   await author.goto(`${site}/admin`);
   await create('Товар');
-  await type('Название', asked.product);
+  await type('Название', scenario.product);
   await type(/^Цена, руб/, '3000');
   await press('Сохранить');
   await press('Начать продажи');
 
   await create('Событие или вебинар');
-  await type('Название', asked.webinar);
+  await type('Название', scenario.webinar);
   await click(author.getByRole('radio', { name: /^Вебинар/ }));
   const zone = await author.locator('#time_zone').inputValue();
   await type(/^Начало/, new Date(Date.now() + 600_000).toLocaleString('sv', { timeZone: zone }).slice(0, 16).replace(' ', 'T'));
@@ -37,13 +37,13 @@ await inBrowser('launch', async ({ signedIn, checkPage }) => {
   await click(author.locator('main a[href^="/admin/posts/new"]'));
   await author.getByLabel('Новости школы').check();
   await click(author.locator('button[value=approve]'));
-  await link(asked.webinar);
+  await link(scenario.webinar);
 
   await link('Студия');
   await backstage('stream');
   await press('Выйти в эфир');
   await Promise.all([buyer, viewer].map((page) => page.goto(site + stream).then(() => waitForPlayback(page))));
-  await author.getByLabel('Товар', { exact: true }).selectOption({ label: asked.product });
+  await author.getByLabel('Товар', { exact: true }).selectOption({ label: scenario.product });
   await type('Скидка, %', '20');
   await press('Показать предложение');
   const [checkout] = await Promise.all([buyer.waitForEvent('popup'), buyer.getByRole('link', { name: 'Купить' }).click()]);

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { inBrowser } from './visit_helpers.mjs';
 
-const [site, , given] = process.argv.slice(2);
-const params = JSON.parse(given);
+const [site, , scenarioJson] = process.argv.slice(2);
+const params = JSON.parse(scenarioJson);
 
 await inBrowser('live-numbers', async ({ signedIn, inMiniApp, checkPage }) => {
   const app = await inMiniApp(params.bot, params.telegram);

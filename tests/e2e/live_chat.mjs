@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { inBrowser } from './visit_helpers.mjs';
 
-const [site, , what] = process.argv.slice(2);
-const params = JSON.parse(what);
+const [site, , scenarioJson] = process.argv.slice(2);
+const params = JSON.parse(scenarioJson);
 const row = (page, text) => page.getByRole('log').getByRole('listitem').filter({ hasText: text });
 
 async function write(page, text) {

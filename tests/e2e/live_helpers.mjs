@@ -1,10 +1,11 @@
 // What the tests of the live video share. tests/support/stream_controller.py is the other end.
 import assert from 'node:assert/strict';
 
-export const asked = JSON.parse(process.argv[4]);
+export const scenario = JSON.parse(process.argv[4]);
 
+// Runs the callback `action` of the Python test, and returns its result.
 export async function backstage(action) {
-  const response = await fetch(`${asked.backstage}/${action}`, { method: 'POST' });
+  const response = await fetch(`${scenario.backstage}/${action}`, { method: 'POST' });
   assert.ok(response.ok, response.ok || await response.text());
   return response.json();
 }

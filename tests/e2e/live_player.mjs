@@ -1,10 +1,10 @@
 // The browser's part of live/test_player.py.
 import assert from 'node:assert/strict';
 import { inBrowser } from './visit_helpers.mjs';
-import { asked, asViewer, backstage, waitForPlayback, expectText, video } from './live_helpers.mjs';
+import { scenario, asViewer, backstage, waitForPlayback, expectText, video } from './live_helpers.mjs';
 
 const [site] = process.argv.slice(2);
-const { links, path, bot, telegram } = asked;
+const { links, path, bot, telegram } = scenario;
 
 async function checkWaitingScreen(page, checkPage) {
   await page.addInitScript(() => {
@@ -64,7 +64,7 @@ async function checkResumeAfterBreak(page) {
   await waitForPlayback(page);
 }
 
-// The test's own questions run in such a page, but no timer does.
+// Without JavaScript, evaluate() still works but timers do not, so this polls from outside the page.
 async function withoutScripts(page) {
   await page.goto(site + path);
   for (const startedAt = Date.now(); await page.locator('noscript video').evaluate((v) => v.played.length === 0); await page.waitForTimeout(200)) {
@@ -102,7 +102,7 @@ await inBrowser('live-player', async ({ signedIn, inMiniApp, checkPage }) => {
   await checkWaitingScreen(phone, checkPage);
   await backstage('start_encoder');
   await waitForPlayback(phone);
-  assert.ok(await video(phone).evaluate((v) => !v.muted), 'who has checked the sound gets it');
+  assert.ok(await video(phone).evaluate((v) => !v.muted), 'a viewer who has checked the sound starts unmuted');
   const app = asViewer(await inMiniApp(bot, telegram));
   await Promise.all([inApp(app), checkPage(phone, 'live').then(() => onSecondDevice(desk, checkPage)), withoutScripts(plain)]);
   await Promise.all([checkRevokedTicket(app), expectText(phone, 'Вы продолжили просмотр'), checkResumeAfterBreak(desk)]);

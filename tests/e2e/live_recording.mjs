@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { inBrowser } from './visit_helpers.mjs';
 
-const [site, , what] = process.argv.slice(2);
-const params = JSON.parse(what);
+const [site, , scenarioJson] = process.argv.slice(2);
+const params = JSON.parse(scenarioJson);
 
 await inBrowser('live-recording', async ({ signedIn, checkPage }) => {
   const author = await signedIn('phone', params.author);

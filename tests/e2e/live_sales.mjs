@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { inBrowser } from './visit_helpers.mjs';
 
-const [site, images, what] = process.argv.slice(2);
-const params = JSON.parse(what);
+const [site, images, scenarioJson] = process.argv.slice(2);
+const params = JSON.parse(scenarioJson);
 const button = (page, name) => page.getByRole('button', { name, exact: true });
 const card = (page, text) => page.locator('[data-offer]').filter({ hasText: text, visible: true });
 const markVideo = (page) => page.evaluate(() => { window.picture = document.querySelector('video'); });

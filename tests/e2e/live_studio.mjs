@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { showsBriefly } from './browser.mjs';
 import { inBrowser } from './visit_helpers.mjs';
 
-const [site, images, what] = process.argv.slice(2);
-const params = JSON.parse(what);
+const [site, images, scenarioJson] = process.argv.slice(2);
+const params = JSON.parse(scenarioJson);
 
 // Each box is whole on a laptop's screen and uncovered, and the page has nothing to scroll.
 async function assertFitsLaptop(page, name, buttons) {
@@ -52,7 +52,7 @@ await inBrowser('live-studio', async ({ signedIn, checkPage }) => {
   await press('Выйти в эфир');
   await heading('Вы в эфире');
   await assertFitsLaptop(page, 'live', ['Завершить эфир', 'Показать предложение']);
-  // The cut comes from elsewhere, so this page has to notice by itself.
+  // The key is replaced by a separate request, so this page has to notice by itself.
   const csrf = await page.locator('main [name=csrf]').first().inputValue();
   await page.evaluate(([path, body]) => fetch(`${path}/new-key`, { method: 'POST', body: new URLSearchParams(body) }), [params.page, { csrf }]);
   await heading('Картинки нет, зрители ждут');

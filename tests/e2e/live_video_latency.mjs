@@ -1,14 +1,14 @@
 // The browser's part of the live video latency test. Prints its figures as JSON, in ms.
 import assert from 'node:assert/strict';
 import { inBrowser } from './visit_helpers.mjs';
-import { asked, asViewer, backstage, waitForPlayback, expectText, video } from './live_helpers.mjs';
+import { scenario, asViewer, backstage, waitForPlayback, expectText, video } from './live_helpers.mjs';
 
 const [site] = process.argv.slice(2);
 const figures = {};
 
 // Notes of each frame when it was shown, and how old its clock was then. The bars are those of stream_controller.py.
 async function open(page) {
-  await page.goto(site + asked.path);
+  await page.goto(site + scenario.path);
   await video(page).evaluate((v) => {
     const canvas = new OffscreenCanvas(32, 1).getContext('2d', { willReadFrequently: true });
     canvas.imageSmoothingEnabled = false;
@@ -54,7 +54,7 @@ async function waitUntilStalled(page, action, text) {
 }
 
 async function checkSeamlessRecovery(page) {
-  const { frames } = await during(page, asked.seconds * 1000);
+  const { frames } = await during(page, scenario.seconds * 1000);
   figures['glass to glass, p50'] = percentile(frames, 0.5);
   figures['glass to glass, p95'] = percentile(frames, 0.95);
   figures['longest frame while stage restarts'] = longestFrame(await during(page, 6_000, () => backstage('restart_stage')));
@@ -98,7 +98,7 @@ async function pause(page) {
 }
 
 await inBrowser('live-picture', async ({ signedIn }) => {
-  const [desk, iphone] = [asViewer(await signedIn('desk', asked.links[0])), asViewer(await signedIn('phone', asked.links[1]))];
+  const [desk, iphone] = [asViewer(await signedIn('desk', scenario.links[0])), asViewer(await signedIn('phone', scenario.links[1]))];
   await open(desk);
   figures['first start, until the picture moves'] = await waitUntilPlaying(desk, await backstage('start_encoder'));
   await checkSeamlessRecovery(desk);

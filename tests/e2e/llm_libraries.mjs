@@ -14,12 +14,12 @@ async function script(...answers) {
   assert.equal(response.status, 201, await response.text());
 }
 
-// What both clients do alike. `ask(options)` makes one request by a client with these options.
-async function checkErrors(Maker, sendRequest, { overloaded, noQuota }) {
-  await assert.rejects(sendRequest({ apiKey: 'wrong' }), Maker.AuthenticationError);
+// What both clients do alike. `sendRequest(options)` makes one request by a client with these options.
+async function checkErrors(Sdk, sendRequest, { overloaded, noQuota }) {
+  await assert.rejects(sendRequest({ apiKey: 'wrong' }), Sdk.AuthenticationError);
   await script({ error: 'rate_limit', retry_after: 7 }, { error: 'overloaded' }, { error: 'no_quota' });
-  await assert.rejects(sendRequest(), (e) => e instanceof Maker.RateLimitError && e.headers.get('retry-after') === '7');
-  await assert.rejects(sendRequest(), (e) => e instanceof Maker.InternalServerError && e.status === overloaded);
+  await assert.rejects(sendRequest(), (e) => e instanceof Sdk.RateLimitError && e.headers.get('retry-after') === '7');
+  await assert.rejects(sendRequest(), (e) => e instanceof Sdk.InternalServerError && e.status === overloaded);
   await assert.rejects(sendRequest(), noQuota);
   await script({ error: 'rate_limit', retry_after: 0 });
   await sendRequest({ maxRetries: 1 });

@@ -1,4 +1,4 @@
-// mini_app.mjs SITE SANDBOX TELEGRAM PICTURES WHO: the browser's part of tests/e2e/test_mini_app.py. TELEGRAM is an origin of its own
+// mini_app.mjs SITE SANDBOX TELEGRAM PICTURES SCENARIO: the browser's part of tests/e2e/test_mini_app.py. TELEGRAM is an origin of its own
 // that this script serves: a page that shows the Mini App in a frame and plays Telegram's side.
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
@@ -8,8 +8,8 @@ import { forgetCookies, onEachScreen, unfold } from './browser.mjs';
 import { initData } from './telegram_init_data.mjs';
 import { signIn } from './sign_in.mjs';
 
-const [site, sandbox, telegram, images, given] = process.argv.slice(2);
-const { bot, students } = JSON.parse(given);
+const [site, sandbox, telegram, images, scenarioJson] = process.argv.slice(2);
+const { bot, students } = JSON.parse(scenarioJson);
 await mkdir(images, { recursive: true });
 
 // As Telegram's apps have them; a hint is too faint to be read as text.
@@ -61,7 +61,7 @@ const server = createServer((request, response) => {
 });
 await new Promise((listening) => { server.listen(new URL(telegram).port, '127.0.0.1', listening); });
 
-// Opens the app as Telegram does; the frame.
+// Opens the app as Telegram does, and returns its iframe.
 async function open(page, path, data, theme = 'light') {
   await page.goto('about:blank');
   await page.goto(`${telegram}/#${encodeURIComponent(`${site}${path}#${fragment(data, theme)}`)}`);
@@ -87,12 +87,12 @@ async function control(path, body) {
 }
 
 // Asks the sandbox until `probe` finds something.
-async function pollUntil(what, probe) {
+async function pollUntil(description, probe) {
   for (const until = Date.now() + 60_000; Date.now() < until;) {
     const seen = await probe();
     if (seen) return seen;
   }
-  throw new Error(`in vain: ${what}`);
+  throw new Error(`timed out waiting for: ${description}`);
 }
 
 // A buyer without Stepik finds a lesson by its title, and asks a question there.
@@ -227,14 +227,14 @@ try {
     assert.equal(await frame.evaluate(() => getComputedStyle(document.body).backgroundColor), 'rgb(23, 33, 43)');
     assert.deepEqual(await frame.evaluate(() => [getComputedStyle(document.body).paddingTop, getComputedStyle(document.querySelector(innerWidth < 960 ? '.bar' : 'body'))
       .paddingBottom]), ['10px', '20px']);
-    assert.equal(await frame.evaluate(() => window.location.hash), '', 'Telegram\'s word stays in the address');
+    assert.equal(await frame.evaluate(() => window.location.hash), '', 'the init data stays in the address');
     assert.deepEqual(await page.context().cookies(), [], 'the app sets cookies');
     const posted = await page.evaluate(() => events.map(([type]) => type));
     for (const event of ['iframe_ready', 'web_app_ready', 'web_app_expand']) assert.ok(posted.includes(event), event);
     await checkPage(frame, 'dashboard');
 
     // Passed, "Refresh progress" by Telegram's main button, and open without anybody touching it.
-    let release; // no news comes before the press: an unlocked video would take the main button
+    let release; // live updates are held until the press: an unlocked video would take the main button
     const released = new Promise((resolve) => { release = resolve; });
     await page.route('**/app/parts/dashboard', (route) => released.then(() => route.continue()));
     await passOnStepik(student);
@@ -273,7 +273,7 @@ try {
     await heading(frame, 'Home');
     await backButton.waitFor({ state: 'hidden' });
 
-    // Loaded again where he was: the session goes on; the same launch once more too.
+    // The session survives a reload, and a second launch with the same init data.
     await unfold(lesson);
     await lesson.locator('.title').click();
     await frame.getByRole('button', { name: /^Watch/ }).waitFor();
@@ -281,7 +281,7 @@ try {
     await frame.getByRole('button', { name: /^Watch/ }).waitFor();
     await heading(await open(page, '/app', data), 'Home');
 
-    // What is elsewhere is opened by Telegram.
+    // Telegram opens the links to other sites.
     const opened = await open(page, '/app', initData(bot, student.telegram, `lesson_${student.lesson}`)); // and a deep link
     await opened.getByRole('link', { name: 'On Stepik', exact: true }).click();
     const prompt = await page.waitForFunction(() => events.find(([type]) => type === 'web_app_open_link'));
@@ -305,7 +305,7 @@ try {
     const watching = await open(page, `/app/watch/${student.lesson}/1`, initData(bot, student.telegram));
     await watching.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor();
 
-    // The profile: the language, and out. The launch is worth nothing then.
+    // The profile changes the language and signs out. The same init data no longer signs in then.
     await backButton.click();
     await watching.getByRole('link', { name: 'Profile' }).click();
     await heading(watching, 'Profile');

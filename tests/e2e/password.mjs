@@ -38,9 +38,9 @@ await new Promise((listening) => server.listen(Number(port), '127.0.0.1', listen
 const plain = (text) => Buffer.from(text.replace(/=\r\n/g, '').replace(/=([0-9A-F]{2})/g, (_, hex) =>
   String.fromCharCode(Number.parseInt(hex, 16))), 'latin1').toString('utf8');
 
-// The newest that has this in it; each is found once.
+// Returns the newest email to `address` that contains `part`. No email is returned twice.
 async function waitForEmail(address, part) {
-  for (let attempt_count = 0; attempt_count < 1200; attempt_count += 1) {
+  for (let attempt = 0; attempt < 1200; attempt += 1) {
     const found = emails.findLast((l) => l.to === address && !l.isFound && plain(l.text).includes(part));
     if (found) return Object.assign(found, { isFound: true });
     await new Promise((later) => { setTimeout(later, 100); });
@@ -55,7 +55,7 @@ await onEachScreen(site, async (page, screen) => {
     await assertAccessibleOn(screen, page, name);
     await page.screenshot({ path: `${images}/password-${screen}-${name}.png`, scale: 'css' });
   };
-  const ask = async (address) => {
+  const requestPasswordLink = async (address) => {
     await page.goto(`${site}/login?next=%2Fprofile`);
     await page.locator('details.sign-in-methods > summary').click();
     await page.getByRole('link', { name: 'Sign in with password' }).click();
@@ -66,7 +66,7 @@ await onEachScreen(site, async (page, screen) => {
     await page.getByRole('button', { name: 'Send email' }).click();
     await page.getByText('If an account with this email address exists').waitFor();
   };
-  const set = async (password) => {
+  const setPassword = async (password) => {
     const message = await waitForEmail(email, '/login/password/set?token=');
     const link = plain(message.text).match(/http:\S+token=[0-9a-f]{64}/)[0];
     assert.ok(link.startsWith(`${site}/login/password/set?token=`));
@@ -80,15 +80,15 @@ await onEachScreen(site, async (page, screen) => {
     return message;
   };
 
-  await ask(screen === 'desk' ? 'refused@example.org' : 'nobody@example.org');
-  await ask(email);
-  const first = await set(`the first of ${screen}`);
+  await requestPasswordLink(screen === 'desk' ? 'refused@example.org' : 'nobody@example.org');
+  await requestPasswordLink(email);
+  const first = await setPassword(`the first of ${screen}`);
   assert.match(first.text, screen === 'desk' ? /^Subject: Set your password \| Coursegate\r$/m : /^Subject: =\?UTF-8\?B\?/m);
   assert.match(first.text, /^From: "Coursegate" <site@example\.org>\r$/m);
 
   await forgetCookies(page);
-  await ask(email);
-  await set(`the second of ${screen}`);
+  await requestPasswordLink(email);
+  await setPassword(`the second of ${screen}`);
   await waitForEmail(email, screen === 'desk' ? '- Password changed' : '- Пароль змінено');
   await forgetCookies(page);
   await page.goto(`${site}/login/password?next=%2Fprofile`);

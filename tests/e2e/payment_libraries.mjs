@@ -21,9 +21,9 @@ const receipt = (value) => ({ customer: { email: 'ann@example.org' },
 const isAbout = (parameter) => ({ response }) => response.status === 400 && response.data.parameter === parameter;
 
 async function sellByYooKassa() {
-  const heard = createServer().listen(0, '127.0.0.1');
-  await once(heard, 'listening');
-  await control('PUT', 'payments/yookassa', { webhook_url: `http://127.0.0.1:${heard.address().port}/` });
+  const webhookServer = createServer().listen(0, '127.0.0.1');
+  await once(webhookServer, 'listening');
+  await control('PUT', 'payments/yookassa', { webhook_url: `http://127.0.0.1:${webhookServer.address().port}/` });
   const shop = new yookassa.YooCheckout({ shopId: '100500', secretKey: 'live_sandbox-shop-key' });
   shop.root = `${sandbox}/yookassa/v3`;
 
@@ -34,7 +34,7 @@ async function sellByYooKassa() {
   assert.equal((await fetch(payment.confirmation.confirmation_url)).status, 200);
   await assert.rejects(shop.createPayment({ ...order, amount: rub('1.00') }, 'order-7'), isAbout('Idempotence-Key'));
 
-  const received = once(heard, 'request');
+  const received = once(webhookServer, 'request');
   await control('POST', `payments/${payment.id}/pay`, {});
   const [request, response] = await received;
   const notification = JSON.parse(Buffer.concat(await request.toArray()).toString());
@@ -43,7 +43,7 @@ async function sellByYooKassa() {
   assert.equal((await shop.getPayment(payment.id)).status, 'succeeded');
 
   await control('PUT', 'payments/yookassa', { webhook_url: '' });
-  heard.close();
+  webhookServer.close();
   const refund = await shop.createRefund({ payment_id: payment.id, amount: rub('500.00'), receipt: receipt('500.00') });
   assert.equal((await shop.getRefund(refund.id)).status, 'succeeded');
   await assert.rejects(shop.createRefund({ payment_id: payment.id, amount: rub('1000.01'), receipt: receipt('1000.01') }), isAbout('amount'));
@@ -61,20 +61,20 @@ async function sellByStripe() {
   const client = (key) => new Stripe(key, { host: hostname, port: sandboxPort, protocol: 'http', httpClient });
   const shop = client('sk_live_sandbox');
   const events = [];
-  const heard = createServer(async (request, response) => {
+  const webhookServer = createServer(async (request, response) => {
     try {
       events.push(shop.webhooks.constructEvent(Buffer.concat(await request.toArray()), request.headers['stripe-signature'], 'whsec_sandbox'));
     } catch {
       response.statusCode = 400;
     }
     response.end();
-    heard.emit('notice');
+    webhookServer.emit('notice');
   }).listen(0, '127.0.0.1');
-  await once(heard, 'listening');
-  await control('PUT', 'payments/stripe', { webhook_url: `http://127.0.0.1:${heard.address().port}/` });
+  await once(webhookServer, 'listening');
+  await control('PUT', 'payments/stripe', { webhook_url: `http://127.0.0.1:${webhookServer.address().port}/` });
   // The event that an action leads to; none if the library rejects its signature.
   const expectWebhook = async (action) => {
-    const notification = once(heard, 'notice');
+    const notification = once(webhookServer, 'notice');
     await action();
     await notification;
     return events.pop();
@@ -113,8 +113,8 @@ async function sellByStripe() {
   const left = await sessions.create(order);
   assert.equal((await expectWebhook(() => sessions.expire(left.id))).type, 'checkout.session.expired');
   assert.deepEqual((await sessions.list({ status: 'complete', created: { gte: session.created } })).data.map((s) => s.id), [session.id]);
-  heard.close();
-  heard.closeAllConnections();
+  webhookServer.close();
+  webhookServer.closeAllConnections();
 }
 
 async function sellByCryptoPay() {
@@ -144,4 +144,4 @@ await Promise.all([sellByYooKassa(), sellByStripe(), sellByCryptoPay()]);
 const { payments, refunds } = await control('GET', 'payments');
 assert.equal(payments.filter((p) => p.paid_at).length, 3);
 assert.equal(refunds.length, 4);
-console.log('yoo-checkout, stripe, crypto-pay-api: ask, hear of the payment, look again, give back');
+console.log('yoo-checkout, stripe, crypto-pay-api: create a payment, receive its webhook, read it, refund it');

@@ -18,14 +18,14 @@ async function control(method, path, body) {
 
 const watchButton = (view) => view.locator('form.player button');
 const videoIn = (view) => view.frameLocator('iframe.player').locator('video');
-const positionOf = (video) => video.evaluate((one) => one.currentTime);
+const positionOf = (video) => video.evaluate((element) => element.currentTime);
 
 // Also fails if the video has started again since `from`.
 async function assertMoves(video, from = 0) {
   assert.ok(await positionOf(video) >= from, 'the video has restarted');
-  await video.evaluate((one) => new Promise((moved) => {
-    const start = one.currentTime;
-    one.addEventListener('timeupdate', () => one.currentTime > start + 0.2 && moved());
+  await video.evaluate((element) => new Promise((moved) => {
+    const start = element.currentTime;
+    element.addEventListener('timeupdate', () => element.currentTime > start + 0.2 && moved());
   }));
   return positionOf(video);
 }
@@ -132,7 +132,7 @@ async function inTelegram(page) {
     await assertMoves(videoIn(app));
     await assertMoves(videoIn(app)); // by now the page listens to the button again
   }
-  await videoIn(app).evaluate((one) => { one.currentTime = 84; });
+  await videoIn(app).evaluate((element) => { element.currentTime = 84; });
   while (await assertMoves(videoIn(app)) < 87); // a position is stored only with played time
   await page.locator('#app-back').click();
   await app.getByRole('heading', { name: 'Home', exact: true }).waitFor();

@@ -1,8 +1,8 @@
 // An author chooses a subject, types, inserts a placeholder, sees the preview update, and publishes.
 import { inBrowser } from './visit_helpers.mjs';
 
-const [site, images, params] = process.argv.slice(2);
-const { author, phone, title } = JSON.parse(params);
+const [site, images, scenarioJson] = process.argv.slice(2);
+const { author, phone, title } = JSON.parse(scenarioJson);
 
 await inBrowser('posts', async ({ signedIn, checkPage }) => {
   const page = await signedIn('desk', author);

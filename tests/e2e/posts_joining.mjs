@@ -2,11 +2,11 @@
 // links at which they arrive in Telegram.
 import { inBrowser } from './visit_helpers.mjs';
 
-const [site, , params] = process.argv.slice(2);
+const [site, , scenarioJson] = process.argv.slice(2);
 const isTelegram = (url) => url.origin !== site;
 
 await inBrowser('joining', async ({ signedIn, checkPage }) => {
-  for (const [screen, { link, order }] of Object.entries(JSON.parse(params))) {
+  for (const [screen, { link, order }] of Object.entries(JSON.parse(scenarioJson))) {
     const page = await signedIn(screen, link);
     await page.route(isTelegram, (route) => route.fulfill({ contentType: 'text/html', body: 'Telegram' }));
     await page.goto(`${site}/purchases/${order}`);

@@ -1,12 +1,12 @@
-// rewards_certificate_sharing.mjs SITE PICTURES ASKED: the browser's part of rewards/test_certificate_sharing.py. Its people read Russian.
+// rewards_certificate_sharing.mjs SITE PICTURES SCENARIO: the browser's part of rewards/test_certificate_sharing.py. Its people read Russian.
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { assertAccessibleOn } from './axe.mjs';
 import { launch, screens } from './browser.mjs';
 import { initData } from './telegram_init_data.mjs';
 
-const [site, images, given] = process.argv.slice(2);
-const params = JSON.parse(given);
+const [site, images, scenarioJson] = process.argv.slice(2);
+const params = JSON.parse(scenarioJson);
 const address = `${site}/certificates/${params.code}`;
 const browser = await launch();
 const errors = [];

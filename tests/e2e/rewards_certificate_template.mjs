@@ -1,12 +1,12 @@
-// rewards_certificate_template.mjs SITE PICTURES WHAT: the browser's part of rewards/test_certificate_design.py.
+// rewards_certificate_template.mjs SITE PICTURES SCENARIO: the browser's part of rewards/test_certificate_design.py.
 import assert from 'node:assert/strict';
 import { mkdir, readFile } from 'node:fs/promises';
 import { execFileSync } from 'node:child_process';
 import { assertAccessible } from './axe.mjs';
 import { launch, screens } from './browser.mjs';
 
-const [site, images, what] = process.argv.slice(2);
-const { link, course, graduate } = JSON.parse(what);
+const [site, images, scenarioJson] = process.argv.slice(2);
+const { link, course, graduate } = JSON.parse(scenarioJson);
 await mkdir(images, { recursive: true });
 
 // every_page looks at these pages, too, but in English and with short names.

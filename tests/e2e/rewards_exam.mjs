@@ -1,4 +1,4 @@
-// rewards_exam.mjs SITE PICTURES ASKED: the browser's part of rewards/test_exam.py. One student uses three attempts,
+// rewards_exam.mjs SITE PICTURES SCENARIO: the browser's part of rewards/test_exam.py. One student uses three attempts,
 // in Russian.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './axe.mjs';
@@ -6,8 +6,8 @@ import { launch, screens } from './browser.mjs';
 import { initData } from './telegram_init_data.mjs';
 import { signInByLink } from './sign_in.mjs';
 
-const [site, images, params] = process.argv.slice(2);
-const { exam, email, bot, telegram } = JSON.parse(params);
+const [site, images, scenarioJson] = process.argv.slice(2);
+const { exam, email, bot, telegram } = JSON.parse(scenarioJson);
 const address = `${site}/exams/${exam}`;
 const browser = await launch();
 const errors = [];

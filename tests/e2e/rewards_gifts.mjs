@@ -1,9 +1,9 @@
-// rewards_gifts.mjs SITE PICTURES ASKED: the browser's part of rewards/test_gifts.py. The author reads Russian.
+// rewards_gifts.mjs SITE PICTURES SCENARIO: the browser's part of rewards/test_gifts.py. The author reads Russian.
 import assert from 'node:assert/strict';
 import { assertAccessibleOn } from './axe.mjs';
 import { launch, screens } from './browser.mjs';
 
-const [site, images, given] = process.argv.slice(2);
+const [site, images, scenarioJson] = process.argv.slice(2);
 const browser = await launch();
 const errors = [];
 
@@ -72,7 +72,7 @@ async function createRule(page) {
 
 try {
   const page = await open();
-  await page.goto(site + JSON.parse(given).link);
+  await page.goto(site + JSON.parse(scenarioJson).link);
   await page.locator('main button').first().click();
   await page.waitForURL((url) => !url.pathname.startsWith('/login'));
   await tapGift(page);

@@ -1,9 +1,9 @@
-// rewards_leaderboard.mjs SITE PICTURES ASKED: the browser's part of rewards/test_leaderboard.py.
+// rewards_leaderboard.mjs SITE PICTURES SCENARIO: the browser's part of rewards/test_leaderboard.py.
 import assert from 'node:assert/strict';
 import { inBrowser, reloadUntil } from './visit_helpers.mjs';
 
-const [site, , given] = process.argv.slice(2);
-const params = JSON.parse(given);
+const [site, , scenarioJson] = process.argv.slice(2);
+const params = JSON.parse(scenarioJson);
 
 await inBrowser('leaderboards', async ({ signedIn, inMiniApp, checkPage }) => {
   const student = await signedIn('desk', params.student);

@@ -1,9 +1,9 @@
-// rewards_paid_certificates.mjs SITE PICTURES ASKED: the browser's part of rewards/test_paid_certificates.py.
+// rewards_paid_certificates.mjs SITE PICTURES SCENARIO: the browser's part of rewards/test_paid_certificates.py.
 import assert from 'node:assert/strict';
 import { inBrowser, reloadUntil } from './visit_helpers.mjs';
 
-const [site, , given] = process.argv.slice(2);
-const params = JSON.parse(given);
+const [site, , scenarioJson] = process.argv.slice(2);
+const params = JSON.parse(scenarioJson);
 const link = (page, name) => page.getByRole('link', { name });
 const button = (page, name) => page.getByRole('button', { name }).first();
 

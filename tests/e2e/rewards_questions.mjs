@@ -1,10 +1,10 @@
-// rewards_questions.mjs SITE PICTURES ASKED: the browser's part of rewards/test_exam_questions.py. The author reads Russian.
+// rewards_questions.mjs SITE PICTURES SCENARIO: the browser's part of rewards/test_exam_questions.py. The author reads Russian.
 import assert from 'node:assert/strict';
 import { assertAccessibleOn } from './axe.mjs';
 import { launch, screens } from './browser.mjs';
 
-const [site, images, given] = process.argv.slice(2);
-const params = JSON.parse(given);
+const [site, images, scenarioJson] = process.argv.slice(2);
+const params = JSON.parse(scenarioJson);
 const exams = `${site}/admin/rewards/exams`;
 const browser = await launch();
 const page = await (await browser.newContext({ ...screens.desk, locale: 'ru-RU', javaScriptEnabled: params.step !== 'fill' })).newPage();

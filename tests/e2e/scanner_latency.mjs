@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { launch } from './browser.mjs';
 import { jsQR, looks, makeCameraVideo, openScanner, useCamera } from './scanner_phones.mjs';
 
-const [site, , what] = process.argv.slice(2);
-const { links, film, papers, queues } = JSON.parse(what);
+const [site, , scenarioJson] = process.argv.slice(2);
+const { links, film, papers, queues } = JSON.parse(scenarioJson);
 const times = {};
 const record = (name, ms) => (times[name] ??= []).push(ms);
 const appearanceOf = (ordinal) => Object.keys(looks)[ordinal % 3];
@@ -29,11 +29,11 @@ async function filmTickets(browser, phone, network, from, count) {
   const frames = (await makeCameraVideo(browser, film, [opening, ...scenes])).slice(1);
   await phone.evaluate(recordScenes);
   await phone.locator('#start').click();
-  await phone.waitForFunction((all) => window.verdicts.filter((one) => one.verdict === 'in').length === all, count, { polling: 200 });
+  await phone.waitForFunction((all) => window.verdicts.filter((seen) => seen.verdict === 'in').length === all, count, { polling: 200 });
   const { verdicts, began: startedAt } = await phone.evaluate(() => ({ verdicts: window.verdicts, began: window.began }));
   for (let ordinal = 0; ordinal < count; ordinal++)
-    record(`${network}, ${appearanceOf(ordinal)}`, verdicts.find((one) => one.text.includes(`N${from + ordinal}N`)).at - startedAt[ordinal]);
-  await phone.again();
+    record(`${network}, ${appearanceOf(ordinal)}`, verdicts.find((seen) => seen.text.includes(`N${from + ordinal}N`)).at - startedAt[ordinal]);
+  await phone.reopen();
   return frames.filter((_, ordinal) => appearanceOf(ordinal) === 'blurred');
 }
 
@@ -60,12 +60,12 @@ try {
   blurred.push(...await filmTickets(browser, phones[0], 'offline', half, half));
   for (const [entrance, phone] of phones.entries()) {
     for (const [ordinal, code] of queues[entrance].entries()) {
-      if (ordinal % 50 === 49) await phone.again();
+      if (ordinal % 50 === 49) await phone.reopen();
       const seen = await phone.scan(code);
       assert.equal(seen.verdict, queues[entrance].indexOf(code) < ordinal ? 'duplicate' : 'in');
       record('offline, hand scanner', seen.at - seen.typedAt);
     }
-    await phone.again(); // else the server could still overrule the last green
+    await phone.reopen(); // else the server could still overrule the last green
   }
   await Promise.all(phones.map((phone) => phone.reconnect()));
   assert.deepEqual(phones.flatMap((phone) => phone.errors), []);

@@ -15,11 +15,11 @@ export function useCamera(file) {
 // A proxy, so that the service worker loses the network, too. `cuts` and `holds` match the requests that fail or hang.
 async function networkTo(site) {
   const network = { cuts: null, holds: null };
-  const server = createServer((asked, response) => {
-    if (network.cuts?.test(asked.url)) return asked.socket.destroy();
-    if (network.holds?.test(asked.url)) return undefined;
-    return asked.pipe(request(site + asked.url, { method: asked.method, headers: asked.headers },
-      (got) => got.pipe(response.writeHead(got.statusCode, got.headers))).on('error', () => asked.socket.destroy()));
+  const server = createServer((incoming, response) => {
+    if (network.cuts?.test(incoming.url)) return incoming.socket.destroy();
+    if (network.holds?.test(incoming.url)) return undefined;
+    return incoming.pipe(request(site + incoming.url, { method: incoming.method, headers: incoming.headers },
+      (upstream) => upstream.pipe(response.writeHead(upstream.statusCode, upstream.headers))).on('error', () => incoming.socket.destroy()));
   });
   await new Promise((listening) => server.listen(0, '127.0.0.1', listening).unref());
   return Object.assign(network, { origin: `http://127.0.0.1:${server.address().port}`, drop: () => server.closeAllConnections() });
@@ -67,7 +67,7 @@ export async function openScanner(browser, site, path, prepare = () => {}) {
       await page.keyboard.press('Enter');
       return { ...await nthVerdict(before), ordinal: before };
     },
-    async again() {
+    async reopen() {
       await page.reload();
       await page.locator('#ready').waitFor();
     },

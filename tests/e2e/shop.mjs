@@ -5,8 +5,8 @@ import { assertAccessible } from './axe.mjs';
 import { forgetCookies, onEachScreen } from './browser.mjs';
 import { signIn } from './sign_in.mjs';
 
-const [site, sandbox, images, shop, who] = process.argv.slice(2);
-const students = JSON.parse(who);
+const [site, sandbox, images, shop, scenarioJson] = process.argv.slice(2);
+const students = JSON.parse(scenarioJson);
 await mkdir(images, { recursive: true });
 
 // As a worker of the shop's does it.
@@ -38,7 +38,7 @@ async function payWithoutScript(address) {
 async function buyAsGuest(page, screen, provider, atProvider = async () => {}) {
   const { buy, at, taps: maximum } = providers[provider];
   let taps = 0;
-  const tap = async (what) => { taps += 1; await what.click(); };
+  const tap = async (control) => { taps += 1; await control.click(); };
   await page.goto(`${site}${lessonWanted}`);
   if (provider !== 'stripe') await tap(page.getByText('Other payment methods'));
   await tap(page.getByRole('link', { name: buy }));

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { openScanner } from './scanner_phones.mjs';
 import { inBrowser, reloadUntil } from './visit_helpers.mjs';
 
-const [site, , what] = process.argv.slice(2);
-const params = JSON.parse(what);
+const [site, , scenarioJson] = process.argv.slice(2);
+const params = JSON.parse(scenarioJson);
 const press = (page, name) => page.getByRole('button', { name }).click();
 const follow = (page, name) => page.locator('main').getByRole('link', { name }).click();
 
@@ -51,7 +51,7 @@ async function checkInByName(author, checkPage) {
   await press(author, 'Снять отметку Олег Орлов');
   await press(author, 'Отметить Мария Соколова');
   await author.getByRole('button', { name: 'Снять отметку Мария Соколова' }).waitFor();
-  await entrance.again();
+  await entrance.reopen();
   await entrance.waitForFunction(() => {
     document.getElementById('code').value = 'Orlov';
     document.getElementById('code').dispatchEvent(new Event('input'));

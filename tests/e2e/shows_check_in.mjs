@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { looks, makeCameraVideo, openScanner, useCamera } from './scanner_phones.mjs';
 import { inBrowser } from './visit_helpers.mjs';
 
-const [site, images, what] = process.argv.slice(2);
-const { link, tab, film, papers, codes, meanwhile } = JSON.parse(what);
+const [site, images, scenarioJson] = process.argv.slice(2);
+const { link, tab, film, papers, codes, meanwhile } = JSON.parse(scenarioJson);
 const [GREEN, RED] = ['rgb(10, 125, 51)', 'rgb(192, 24, 24)'];
 
 function assertVerdict(seen, verdict, text) {
@@ -13,13 +13,13 @@ function assertVerdict(seen, verdict, text) {
   assert.match(seen.text, text);
 }
 
-// An old phone whose clock is three hours slow. Its stopwatch stands, so the server's response is never too late.
+// An old phone whose clock is three hours slow. Its performance.now() is frozen, so the server's response is never too late.
 function oldPhone() {
   crypto.subtle.importKey = () => Promise.reject(new DOMException('unknown algorithm', 'NotSupportedError'));
   const { now } = Date;
   Date.now = () => now() - 3 * 3600_000;
   performance.now = () => 0;
-  navigator.wakeLock.request = async (what) => { window.keptOn = what; };
+  navigator.wakeLock.request = async (lockType) => { window.keptOn = lockType; };
   Object.assign(MediaStreamTrack.prototype, { getCapabilities: () => ({ torch: true }), applyConstraints: async (constraints) => { window.lit = constraints.advanced[0].torch; } });
   window.BarcodeDetector = class {
     static getSupportedFormats = async () => ['qr_code'];
@@ -33,7 +33,7 @@ async function makeLinks(author) {
   await author.getByLabel('Название ещё одного входа').fill('Двор');
   await author.getByRole('button', { name: 'Создать ссылку' }).click();
   await author.locator('summary', { hasText: 'Двор' }).waitFor();
-  return author.locator('.scanner-link input[readonly]').evaluateAll((all) => all.map((one) => new URL(one.value).pathname));
+  return author.locator('.scanner-link input[readonly]').evaluateAll((all) => all.map((input) => new URL(input.value).pathname));
 }
 
 async function checkInvalidCodes(front) {
@@ -54,21 +54,21 @@ async function worksOffline(front, yard) {
   for (const phone of [front, yard]) {
     phone.network.cuts = /./;
     await (await phone.context().newCDPSession(phone)).send('Network.clearBrowserCache');
-    await phone.again();
+    await phone.reopen();
   }
   const later = await (await fetch(meanwhile)).json();
   assertVerdict(await front.scan(codes.twice), 'in', /Борис/);
   assertVerdict(await front.scan(later.sold), 'new', /Проходите Партер Билет настоящий/);
   assertVerdict(await front.scan(codes.returned_later), 'in', /Борис/);
-  await front.again();
+  await front.reopen();
   assertVerdict(await front.scan(codes.twice), 'duplicate', /Борис Орлов Партер Первый проход: \d\d:\d\d · Главный вход/);
   await front.screenshot({ path: `${images}/door-red-phone.png`, scale: 'css' });
   assert.equal(await front.locator('#unsent').textContent(), '4');
 
   await front.keyboard.press('Escape');
   await front.getByRole('button', { name: 'Включить камеру' }).click();
-  await front.waitForFunction(() => window.verdicts.filter((one) => one.verdict === 'in' && one.text.includes('Анна Петрова')).length === 3);
-  await front.again();
+  await front.waitForFunction(() => window.verdicts.filter((seen) => seen.verdict === 'in' && seen.text.includes('Анна Петрова')).length === 3);
+  await front.reopen();
 
   await yard.getByRole('button', { name: 'Включить камеру' }).click();
   await yard.getByRole('button', { name: 'Фонарик' }).click();
@@ -80,21 +80,21 @@ async function worksOffline(front, yard) {
 async function checkStoreAcrossDays() {
   const source = readFileSync(new URL('../../services/box-office/pages/assets/scanner_store.js', import.meta.url), 'base64');
   const { ScanStore } = await import(`data:text/javascript;base64,${source}`);
-  const ledger = Object.assign(new ScanStore(), { scans: [1, 2].map((number) => ({ number, is_admitted: true, at: number * 86_400_000 })) });
-  ledger.list = { opens_at: 2 * 86_400 };
-  ledger.index();
-  assert.deepEqual([...ledger.entries.keys()], [2]);
+  const store = Object.assign(new ScanStore(), { scans: [1, 2].map((number) => ({ number, is_admitted: true, at: number * 86_400_000 })) });
+  store.list = { opens_at: 2 * 86_400 };
+  store.index();
+  assert.deepEqual([...store.entries.keys()], [2]);
 
   // Midnight passes without a network. Ticket 2 came in here, and ticket 3 at another entrance.
-  ledger.list = { opens_at: 2 * 86_400, day_starts: [3 * 86_400], entries: [[3, 2 * 86_400, 0]], entrances: ['Двор'] };
-  const admitted = () => [2, 3].filter((number) => ledger.firstEntryToday(number));
-  ledger.now = () => 3 * 86_400_000 - 1;
-  ledger.index();
+  store.list = { opens_at: 2 * 86_400, day_starts: [3 * 86_400], entries: [[3, 2 * 86_400, 0]], entrances: ['Двор'] };
+  const admitted = () => [2, 3].filter((number) => store.firstEntryToday(number));
+  store.now = () => 3 * 86_400_000 - 1;
+  store.index();
   assert.deepEqual(admitted(), [2, 3]);
-  ledger.now = () => 3 * 86_400_000;
+  store.now = () => 3 * 86_400_000;
   assert.deepEqual(admitted(), []);
-  await ledger.add({ number: 3 }, true);
-  ledger.index();
+  await store.add({ number: 3 }, true);
+  store.index();
   assert.deepEqual(admitted(), [3]);
 }
 
@@ -104,7 +104,7 @@ await inBrowser('entrance', async ({ signedIn, checkPage }) => {
   const author = await signedIn('desk', link);
   const browser = author.context().browser();
   const [main, side] = await makeLinks(author);
-  await makeCameraVideo(browser, film, Object.values(looks).map((one, ordinal) => ({ png: papers[ordinal], look: one })));
+  await makeCameraVideo(browser, film, Object.values(looks).map((look, ordinal) => ({ png: papers[ordinal], look })));
   const front = await openScanner(browser, site, main);
   const yard = await openScanner(browser, site, side, oldPhone);
 

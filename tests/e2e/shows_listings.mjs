@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { inBrowser } from './visit_helpers.mjs';
 
-const [site, , params] = process.argv.slice(2);
-const { step, person, show } = JSON.parse(params);
+const [site, , scenarioJson] = process.argv.slice(2);
+const { step, person, show } = JSON.parse(scenarioJson);
 
 await inBrowser('season_passes', async ({ signedIn, checkPage }) => {
   const page = await signedIn('phone', person);

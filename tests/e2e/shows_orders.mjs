@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import { forgetCookies } from './browser.mjs';
 import { inBrowser } from './visit_helpers.mjs';
 
-const [site, , given] = process.argv.slice(2);
-const params = JSON.parse(given);
+const [site, , scenarioJson] = process.argv.slice(2);
+const params = JSON.parse(scenarioJson);
 
 // The buyer is signed out at first. After signing in, the order goes on by itself.
 async function orderThree(page, checkPage) {
   await forgetCookies(page);
   await page.goto(`${site}/shops/${params.shop}?from=Пост-42`);
-  await page.locator(`a[href^="/shop/${params.attempt_count}"]`).click();
+  await page.locator(`a[href^="/shop/${params.attemptProduct}"]`).click();
   await page.locator('.chips').getByRole('link', { name: '3', exact: true }).click();
   await page.locator('.price').getByText('за 3 шт.').waitFor();
   await checkPage(page, 'three');

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { forgetCookies } from './browser.mjs';
 import { inBrowser, reloadUntil } from './visit_helpers.mjs';
 
-const [site, , params] = process.argv.slice(2);
-const { author, buyer, year, bot, telegram } = JSON.parse(params);
+const [site, , scenarioJson] = process.argv.slice(2);
+const { author, buyer, year, bot, telegram } = JSON.parse(scenarioJson);
 
 async function announce(page, poster) {
   await page.goto(`${site}/admin/events`);

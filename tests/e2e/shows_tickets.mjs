@@ -1,11 +1,11 @@
-// shows_tickets.mjs SITE PICTURES ASKED: the browser's part of shows/test_tickets.py.
+// shows_tickets.mjs SITE PICTURES SCENARIO: the browser's part of shows/test_tickets.py.
 import assert from 'node:assert/strict';
 import { inBrowser } from './visit_helpers.mjs';
 
-const [site, , given] = process.argv.slice(2);
-const params = JSON.parse(given);
+const [site, , scenarioJson] = process.argv.slice(2);
+const params = JSON.parse(scenarioJson);
 const taps = [];
-const tap = (what) => { taps.push(what); return what.click(); };
+const tap = (control) => { taps.push(control); return control.click(); };
 const assertTaps = (count) => assert.equal(taps.splice(0).length, count);
 const press = (page, name) => tap(page.getByRole('button', { name }));
 

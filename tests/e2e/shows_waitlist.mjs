@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { forgetCookies } from './browser.mjs';
 import { inBrowser, reloadUntil } from './visit_helpers.mjs';
 
-const [site, , given] = process.argv.slice(2);
-const params = JSON.parse(given);
+const [site, , scenarioJson] = process.argv.slice(2);
+const params = JSON.parse(scenarioJson);
 const product = params.line.replace('/waitlist', '');
 const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
 

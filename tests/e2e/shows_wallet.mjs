@@ -4,8 +4,8 @@ import { execFileSync } from 'node:child_process';
 import ICAL from 'ical.js';
 import { inBrowser } from './visit_helpers.mjs';
 
-const [site, , what] = process.argv.slice(2);
-const { links, bot, telegram, codes, join, calendars } = JSON.parse(what);
+const [site, , scenarioJson] = process.argv.slice(2);
+const { links, bot, telegram, codes, join, calendars } = JSON.parse(scenarioJson);
 
 // What a scanner would read from the screen.
 async function codeOnScreen(page) {
@@ -94,8 +94,8 @@ await inBrowser('wallet', async ({ signedIn, inMiniApp, checkPage }) => {
   assert.equal(await app.evaluate(() => window.told.web_app_open_link.url), `${site}/T/${codes[0]}/ticket.pdf`);
 });
 
-const eventsIn = (text) => new ICAL.Component(ICAL.parse(text)).getAllSubcomponents('vevent').map((one) => {
-  const { uid, summary, location, startDate, endDate, sequence } = new ICAL.Event(one);
-  return { uid, summary, location, start: `${startDate}`, end: `${endDate}`, sequence, status: one.getFirstPropertyValue('status') };
+const eventsIn = (text) => new ICAL.Component(ICAL.parse(text)).getAllSubcomponents('vevent').map((event) => {
+  const { uid, summary, location, startDate, endDate, sequence } = new ICAL.Event(event);
+  return { uid, summary, location, start: `${startDate}`, end: `${endDate}`, sequence, status: event.getFirstPropertyValue('status') };
 });
 console.log(JSON.stringify(calendars.map(eventsIn)));

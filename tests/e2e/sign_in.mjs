@@ -1,5 +1,5 @@
-// Signs a person in with email and code and ends on the page at `path`. Alone a code opens no account with a role:
-// these get a link, as from an operator. A user who needs a second factor sets one up, and shows it the next time.
+// Signs a person in with email and code and ends on the page at `path`. Staff cannot sign in with a code alone, so they
+// get a sign-in link from the operator's API. A user who needs a second factor sets one up, and uses it next time.
 import { passSecondFactor } from './second_factor.mjs';
 
 const operator = 'integration-token-0123456789abcdef'; // tests/support/world.py

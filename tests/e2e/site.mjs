@@ -4,15 +4,15 @@ import { mkdir } from 'node:fs/promises';
 import { assertAccessible, assertAccessibleOn } from './axe.mjs';
 import { launch, onEachScreen, screens, showsBriefly, unfold } from './browser.mjs';
 
-const [site, sandbox, images, who] = process.argv.slice(2);
-const students = JSON.parse(who);
+const [site, sandbox, images, scenarioJson] = process.argv.slice(2);
+const students = JSON.parse(scenarioJson);
 await mkdir(images, { recursive: true });
 
 const lessonOf = (page, { course, lesson }) => page.locator(`[data-lesson="${course}-${lesson}"]`);
 
-async function callSandbox(method, what, data) {
-  const done = await fetch(`${sandbox}/control/${what}`, { method, headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(data) });
-  assert.ok(done.ok, `${what}: ${done.status}`);
+async function callSandbox(method, path, data) {
+  const done = await fetch(`${sandbox}/control/${path}`, { method, headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(data) });
+  assert.ok(done.ok, `${path}: ${done.status}`);
 }
 const passOnStepik = ({ course, user, lesson }) => callSandbox('POST', 'pass', { course, user, lesson });
 const changeSandbox = (knobs) => callSandbox('PUT', 'settings', knobs);
@@ -37,7 +37,7 @@ async function signIn(page, student, checkPage) {
   await page.getByRole('heading', { name: 'Home', exact: true }).waitFor();
 }
 
-// The language that this browser is shown, by its choice and back.
+// Switches the language to Ukrainian, and back to English.
 async function changeLanguage(page) {
   await page.getByRole('button', { name: 'Українська' }).click();
   await page.getByRole('heading', { name: 'Наші курси' }).waitFor();
@@ -75,7 +75,7 @@ async function watch(page, lesson, checkPage) {
   await player.getByRole('button', { name: 'Пауза' }).click();
   assert.equal((await reported).status(), 200);
   const source = await page.content();
-  assert.ok(!source.includes('id_recovery') && !page.url().includes('play/'), 'a link stands in the page or its address');
+  assert.ok(!source.includes('id_recovery') && !page.url().includes('play/'), 'the play link is in the page or its address');
   const link = new URL((await reported).url()).pathname.replace(/\/watched$/, '');
   await page.goto(`${site}${link}`); // as a page of its own it is rejected
   await page.getByRole('heading', { name: 'Request not allowed' }).waitFor();
@@ -114,7 +114,7 @@ async function watch(page, lesson, checkPage) {
   await checkPage('lesson-ended');
 }
 
-// A locked lesson's page in the background while its video unlocks: it asks for news as soon as it is looked at again.
+// A locked lesson's page in the background while its video unlocks: it asks for updates as soon as it is visible again.
 async function checkBackgroundTab(page, { course, user, later }) {
   await page.goto(`${site}/lessons/${later}?course=${course}`);
   await page.getByText('The video unlocks when you solve all tasks in').waitFor();
@@ -134,7 +134,7 @@ async function checkBackgroundTab(page, { course, user, later }) {
   await hide(true);
   await passOnStepik({ course, user, lesson: later });
   const elsewhere = await page.context().newPage(); // a refresh is needed: no sweep runs here
-  await elsewhere.addInitScript(() => { Storage.prototype.setItem = () => {}; }); // else that tab uses up the lock's one opening
+  await elsewhere.addInitScript(() => { Storage.prototype.setItem = () => {}; }); // or that tab would use up the unlock animation, which plays once
   await elsewhere.goto(`${site}/dashboard`);
   await elsewhere.locator(`[data-lesson="${course}-${later}"][data-state="open"]`).waitFor({ state: 'attached' });
   await elsewhere.close();
@@ -149,20 +149,20 @@ async function checkBackgroundTab(page, { course, user, later }) {
   });
   assert.ok(await hide(false) > 0, 'a page that is looked at again asks for nothing');
   await button.waitFor();
-  const opens = () => page.evaluate(() => document.getAnimations().some((one) => one.animationName === 'shackle'));
+  const opens = () => page.evaluate(() => document.getAnimations().some((animation) => animation.animationName === 'shackle'));
   assert.ok(await opens(), 'no lock opens');
   assert.ok(!(await page.evaluate(() => localStorage.getItem('awaited'))).includes(`"${course}-${later}"`), 'it would open again');
   console.log(`looked at again, the video is there after ${Date.now() - startedAt} ms`);
 
-  // news that comes meanwhile removes what the server does not know, but for the lock
+  // A live update removes the elements that the server did not send, except for the animated lock.
   await page.evaluate(() => {
     const { fetch } = window;
-    window.fetch = (path, options) => fetch(path, { ...options, headers: {} }); // without a tag the whole part comes
+    window.fetch = (path, options) => fetch(path, { ...options, headers: {} }); // without an ETag the server sends the whole part
     document.querySelector('.poster').append(Object.assign(document.createElement('span'), { id: 'outdated' }));
   });
   await hide(false);
   await page.locator('#outdated').waitFor({ state: 'detached' });
-  assert.ok(await opens(), 'news cuts the lock short');
+  assert.ok(await opens(), 'a live update stops the unlock animation');
   await page.evaluate(() => { document.adoptedStyleSheets = []; });
   await page.waitForFunction(() => !document.querySelector('.unlock') && document.getAnimations().length === 0); // it unfolds
 }
@@ -223,7 +223,7 @@ async function visitOnScreen(page, screen) {
     top: document.activeElement.getBoundingClientRect().top }));
   const before = await place();
   await page.emulateMedia({ reducedMotion: 'reduce' });
-  await page.evaluate(() => { // a page whose clock stands never polls, so only its stream can tell it
+  await page.evaluate(() => { // a page with a frozen clock never polls, so only its event stream can update it
     const [now, at] = [Date.now, Date.now()];
     Date.now = () => at;
     window.startClock = () => { Date.now = now; };
@@ -269,7 +269,7 @@ async function visitOnScreen(page, screen) {
   await page.keyboard.press('Enter');
   assert.equal(await page.evaluate(() => document.activeElement.id), 'main');
 
-  // twice as large as drawn: nothing needs a second direction of scrolling
+  // At 200 % zoom nothing scrolls sideways.
   await page.setViewportSize({ width: screen === 'desk' ? 640 : 320, height: 600 });
   const wider = await page.evaluate(() => document.scrollingElement.scrollWidth - window.innerWidth);
   assert.ok(wider <= 0, `${wider} px wider than the screen`);
@@ -300,7 +300,7 @@ async function visitAsNewUser(browser) {
 
   // The last lesson of the course is passed while the page is open.
   const { course, user, lesson, all } = newcomer;
-  const rest = all.filter((one) => one !== lesson);
+  const rest = all.filter((other) => other !== lesson);
   const last = rest.pop();
   await callSandbox('POST', 'pass-many', { course, users: [user], lessons: rest });
   await phone.goto(`${site}/dashboard`);

@@ -58,15 +58,15 @@ await onEachScreen(site, async (page, screen) => {
   assert.equal(await page.getByText('No action is needed').count(), 0);
   await page.locator('#dead-letters').getByText('Details').click();
   await page.getByRole('link', { name: queue }).click();
-  for (let attempt_count = 0; (await page.getByRole('article').count()) < 2; ++attempt_count) {
-    assert.ok(attempt_count < 300, 'the messages were not put aside');
+  for (let attempt = 0; (await page.getByRole('article').count()) < 2; ++attempt) {
+    assert.ok(attempt < 300, 'the messages were not dead-lettered');
     await page.waitForTimeout(100);
     await page.reload();
   }
   const cause = page.getByRole('article', { name: 'the body is not a JSON object' });
   await cause.getByText('Message details').click();
   await cause.getByText('not json').waitFor();
-  await checkPage('dead_letter_count');
+  await checkPage('dead-letters');
   await cause.getByRole('link', { name: 'Show only this group' }).click();
   await page.getByText('1 message will be retried.').waitFor();
   await page.getByLabel('Reason').fill('try it once more');
@@ -74,4 +74,4 @@ await onEachScreen(site, async (page, screen) => {
   await page.getByRole('button', { name: 'Return to queue' }).click();
   await page.getByRole('link', { name: 'View failed messages' }).waitFor(); // the page refreshes automatically
   await checkPage('sent-back');
-}, [/400 \(Bad Request\)/, /422/]); // and a code alone opens no account with a role
+}, [/400 \(Bad Request\)/, /422/]); // 422: staff cannot sign in with an access code alone

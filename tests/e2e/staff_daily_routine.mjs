@@ -1,13 +1,13 @@
-// staff_daily_routine.mjs SITE PICTURES ASKED: the browser's part of tests/e2e/test_staff_daily_routine.py.
+// staff_daily_routine.mjs SITE PICTURES SCENARIO: the browser's part of tests/e2e/test_staff_daily_routine.py.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './axe.mjs';
 import { launch, screens } from './browser.mjs';
 
-const [site, images, params] = process.argv.slice(2);
-const { bot, links } = JSON.parse(params);
+const [site, images, scenarioJson] = process.argv.slice(2);
+const { bot, links } = JSON.parse(scenarioJson);
 const browser = await launch();
 
-// Signs in for no particular page, and so ends at Today.
+// Signs in without a destination, which leads staff to Today.
 async function signInAs(name, options) {
   const page = await (await browser.newContext({ locale: 'en-GB', ...options })).newPage();
   page.setDefaultTimeout(60_000);
@@ -51,54 +51,55 @@ for (const text of [headline, 'Sales: 3 orders', ...await linesOf(owner)]) asser
 const linksOf = (section) => owner.locator(`[aria-labelledby=${section}] li .button:first-child`).evaluateAll((all) => all.map((a) => a.href));
 assert.deepEqual(bot.links.slice(0, -1), [await owner.locator('#revenue a').evaluate((a) => a.href), ...await linksOf('news'), ...await linksOf('needs')]);
 
-// Every task begins at Today. `before`: the clicks with the menu of twelve entries; null: the site could not do it.
+// Does `steps` from Today, and checks that they take `expectedClicks`. `formerClicks` is only printed: the clicks that
+// the task took with the former menu of twelve entries, or null if the site could not do it then.
 const counted = [];
-async function task(name, page, before, now, steps) {
+async function task(name, page, { expectedClicks, formerClicks }, steps) {
   await page.goto(`${site}/admin`);
   let clicks = 0;
   const click = (locator) => { clicks += 1; return locator.click(); };
   const link = (label, line) => click((line ? page.locator(`.line-${line}`) : page).getByRole('link', { name: label, exact: typeof label === 'string' }).first());
   const press = (label) => click(page.getByRole('button', { name: label }));
   const waitToSee = (text) => page.getByText(text).first().waitFor();
-  await steps({ page, click, link, press, sees: waitToSee });
-  assert.equal(clicks, now, name);
-  counted.push(`${name.padEnd(34)}${String(before ?? '–').padStart(6)}${String(clicks).padStart(6)}`);
+  await steps({ page, click, link, press, waitToSee });
+  assert.equal(clicks, expectedClicks, name);
+  counted.push(`${name.padEnd(34)}${String(formerClicks ?? '–').padStart(6)}${String(clicks).padStart(6)}`);
 }
 
-await task('who needs me?', owner, 1, 0, async ({ sees }) => {
-  for (const line of ['22 students are stuck', '23 students have been inactive for two weeks', 'Access expires for 2 students']) await sees(line);
+await task('who needs me?', owner, { expectedClicks: 0, formerClicks: 1 }, async ({ waitToSee }) => {
+  for (const line of ['22 students are stuck', '23 students have been inactive for two weeks', 'Access expires for 2 students']) await waitToSee(line);
 });
-await task("today's sales", owner, 1, 0, ({ sees }) => sees('5,970 ₽'));
-await task('watch videos unlock', owner, 3, 1, async ({ page, link }) => {
+await task("today's sales", owner, { expectedClicks: 0, formerClicks: 1 }, ({ waitToSee }) => waitToSee('5,970 ₽'));
+await task('watch videos unlock', owner, { expectedClicks: 1, formerClicks: 3 }, async ({ page, link }) => {
   await link('Video unlocks');
   await page.locator('#live').waitFor();
 });
-await task('why is one stuck?', curator, 1, 1, async ({ link, sees }) => {
+await task('why is one stuck?', curator, { expectedClicks: 1, formerClicks: 1 }, async ({ link, waitToSee }) => {
   await link('Help student');
-  await sees(/3 of \d+/);
-  await sees('Unlock lesson');
+  await waitToSee(/3 of \d+/);
+  await waitToSee('Unlock lesson');
 });
-await task('write to one', curator, null, 2, async ({ page, link, press }) => {
+await task('write to one', curator, { expectedClicks: 2, formerClicks: null }, async ({ page, link, press }) => {
   await link('Send a message');
   await press('Send to 1 student');
   await page.waitForURL(/\/admin\/messages\//);
 });
-await task('write to all who are stuck', curator, null, 2, async ({ page, link, press }) => {
+await task('write to all who are stuck', curator, { expectedClicks: 2, formerClicks: null }, async ({ page, link, press }) => {
   await link('Message these students', 'stuck');
   await press('Send to 22 students');
   await page.waitForURL(/\/admin\/messages\//);
 });
-await task('open a lesson by hand', curator, 2, 2, async ({ page, link, press, sees }) => {
+await task('open a lesson by hand', curator, { expectedClicks: 2, formerClicks: 2 }, async ({ page, link, press, waitToSee }) => {
   await link('Help student');
   await page.getByLabel('Internal note').first().fill('solved it on paper');
   await press('Unlock lesson');
-  await sees('Done.');
+  await waitToSee('Done.');
 });
-await task('answer a question', curator, null, 2, async ({ page, link, press, sees }) => {
+await task('answer a question', curator, { expectedClicks: 2, formerClicks: null }, async ({ page, link, press, waitToSee }) => {
   await link(/Answer/, 'questions');
   await page.getByLabel('Your answer').fill('As soon as you pass this one.');
   await press('Send reply');
-  await sees(/Your reply to .* was sent/);
+  await waitToSee(/Your reply to .* was sent/);
 });
 const review = async ({ page, link, press }) => {
   await link('Review', 'homework');
@@ -107,25 +108,25 @@ const review = async ({ page, link, press }) => {
   await press('Done');
   await page.getByLabel('Result').waitFor({ state: 'detached' });
 };
-await task('check a piece of homework', checker, 3, 3, review);
-await task('refund an order', owner, 5, 4, async ({ page, click, link, press }) => {
+await task('check a piece of homework', checker, { expectedClicks: 3, formerClicks: 3 }, review);
+await task('refund an order', owner, { expectedClicks: 4, formerClicks: 5 }, async ({ page, click, link, press }) => {
   await link('3 orders today');
   await link(/Homework review/);
   await click(page.getByText('Refund payment'));
   await page.getByLabel('Internal note').fill('bought by mistake');
   await press('Issue refund');
 });
-await task('invite a curator', owner, null, 5, async ({ page, click, link, press, sees }) => {
+await task('invite a curator', owner, { expectedClicks: 5, formerClicks: null }, async ({ page, click, link, press, waitToSee }) => {
   await link('Courses');
   await link(/Sample/);
   await link('Team');
   await click(page.getByText('Invite team member'));
   await press('Create link');
-  await sees('Send this link to one person');
+  await waitToSee('Send this link to one person');
 });
 console.log(`${'clicks from Today'.padEnd(34)}before   now\n${counted.join('\n')}`);
 
-await task('the last piece of homework', checker, 3, 3, review);
+await task('the last piece of homework', checker, { expectedClicks: 3, formerClicks: 3 }, review);
 await checker.goto(`${site}/admin`);
 await checker.getByText('All caught up. Nothing needs your attention.').waitFor();
 

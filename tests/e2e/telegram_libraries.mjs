@@ -71,14 +71,14 @@ const libraries = {
 const { user } = await control('POST', 'telegram/users', { first_name: 'Ann', phone: '79001112233' });
 
 // Waits until the phone shows it: each long poll ends with the next change.
-async function waitToSee(bot, what, is) {
+async function waitToSee(bot, description, isExpected) {
   const end = Date.now() + 60_000;
   for (let seen = ''; Date.now() < end;) {
     const view = await control('GET', `telegram/chat?user=${user}&bot=${bot}&wait=1000${seen}`);
-    if (is(view)) return view;
+    if (isExpected(view)) return view;
     seen = `&after=${view.changes}`;
   }
-  throw new Error(`bot ${bot}: not seen within 60 s: ${what}`);
+  throw new Error(`bot ${bot}: not seen within 60 s: ${description}`);
 }
 const last = (view) => view.messages.at(-1);
 const isReply = (bot, text) => (view) => last(view)?.from.id === bot && last(view).text === text;
@@ -87,9 +87,9 @@ const bots = await Promise.all(Object.entries(libraries).map(async ([name, start
   const { bot, token } = await control('POST', 'telegram/bots', { username: `${name}_bot` });
   return { name, bot, token, stop: await start(token), say: (text) => control('POST', 'telegram/send', { user, bot, text }) };
 }));
-const everywhere = (what) => Promise.all(bots.map(what));
+const withEachBot = (action) => Promise.all(bots.map(action));
 
-await everywhere(async ({ bot, say }) => {
+await withEachBot(async ({ bot, say }) => {
   await say('hello');
   const { messages } = await waitToSee(bot, 'the echo', isReply(bot, 'hello'));
   await control('POST', 'telegram/press', { user, bot, message: messages.at(-1).message_id, row: 0 });
@@ -99,7 +99,7 @@ await everywhere(async ({ bot, say }) => {
 });
 
 await control('POST', 'faults', { target: 'telegram', kind: 'status_429', path: '/sendMessage', count: bots.length, retry_after: 1 });
-await everywhere(async ({ bot, say }) => {
+await withEachBot(async ({ bot, say }) => {
   await say('patience');
   await waitToSee(bot, 'the echo after a 429', isReply(bot, 'patience'));
 });
@@ -123,5 +123,5 @@ assert.equal(JSON.parse(gunzipSync(Buffer.from(await sticker.arrayBuffer()))).tg
 
 await checkChannels(sandbox, control);
 
-await everywhere(({ stop }) => stop());
+await withEachBot(({ stop }) => stop());
 console.log(`${bots.map(({ name }) => name).join(', ')}: start, echo, answer a button, upload, wait out a 429, stop; grammy gives a gift and runs channels`);

@@ -11,12 +11,15 @@ from support.world import COURSE, eventually
 pytestmark = pytest.mark.modules()
 
 SCREENS = ("desk", "phone")
-EACH = 3  # passes: watched live, held back by the pause, and on desktop one while the gateway is away
+# One passes while support watches, one while the table is paused, and on desktop one while the gateway is down.
+STUDENTS_PER_SCREEN = 3
 
 
 def test_support_watches_grants_live_across_a_gateway_crash(world):
     world.start_all(stepik_sync={"STEPIK_SWEEP_SECONDS": "10"})
-    students = world.control("POST", "/students", {"course": COURSE, "count": len(SCREENS) * EACH})["students"]
+    students = world.control("POST", "/students", {"course": COURSE, "count": len(SCREENS) * STUDENTS_PER_SCREEN})[
+        "students"
+    ]
     lessons = [lesson for lesson, steps in world.connect_course() if steps > 0][:3]
     world.attach_videos(lessons)
     eventually(
@@ -46,12 +49,15 @@ def test_support_watches_grants_live_across_a_gateway_crash(world):
     )
     world.gateway("PUT", f"/v1/users/{dora['id']}/roles", {"role": "support", "reason": "she answers the mail"})
 
-    def passes(student, wait=True):
+    def pass_lesson(student, requests_sync=True):
         world.pass_lesson(student["user"], lessons[0])
-        if wait:
+        if requests_sync:
             world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
 
-    plan = {screen: [s["email"] for s in students[i * EACH : (i + 1) * EACH]] for i, screen in enumerate(SCREENS)}
+    plan = {
+        screen: [s["email"] for s in students[i * STUDENTS_PER_SCREEN : (i + 1) * STUDENTS_PER_SCREEN]]
+        for i, screen in enumerate(SCREENS)
+    }
     node = subprocess.Popen(
         node_command("admin.mjs", world.gateway_url, SCREENSHOTS, plan, COURSE),
         stdin=subprocess.PIPE,
@@ -63,20 +69,20 @@ def test_support_watches_grants_live_across_a_gateway_crash(world):
     try:
         # The browser's part asks for what happens outside of it, one line each.
         for line in node.stdout:
-            word, _, rest = line.strip().partition(" ")
-            if word == "pass":
-                passes(by_email[rest])
-            elif word == "kill":
-                world.stop("web-gateway", how=9)
-            elif word == "pass-and-start":  # the grant is issued while nobody streams
-                passes(by_email[rest], wait=False)
+            command, _, email = line.strip().partition(" ")
+            if command == "pass":
+                pass_lesson(by_email[email])
+            elif command == "kill":
+                world.stop("web-gateway", signal_number=9)
+            elif command == "pass-and-start":  # the grant is issued while nobody streams
+                pass_lesson(by_email[email], requests_sync=False)
                 eventually(
                     60,
                     "the grant is issued without the gateway",
                     lambda: world.sql(
                         "select count(*) from access.v_grants g join accounts.users u on u.id = g.user_id "
                         "where u.email = %s and g.state = 'confirmed'",
-                        rest,
+                        email,
                     )[0][0]
                     == 1,
                 )
@@ -93,5 +99,5 @@ def test_support_watches_grants_live_across_a_gateway_crash(world):
             except subprocess.TimeoutExpired:
                 node.kill()
     assert node.returncode == 0, f"admin.mjs failed:\n{node.stderr.read()}"
-    passed = len(students) - 1
+    passed = len(students) - 1  # the phone's third student passes nothing
     world.assert_settled(expected=passed, subscriptions=passed)

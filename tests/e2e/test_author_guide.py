@@ -38,7 +38,7 @@ class Cast:
         for student in (maria, boris):
             channels.link_telegram(school, student)
         school.finish(maria)
-        school.finish(boris, but=len(school.lessons) - 2)
+        school.finish(boris, except_last=len(school.lessons) - 2)
         self._maria = world.visitor(maria["email"])
         self._maria.id = maria["id"]
         self._boris = boris

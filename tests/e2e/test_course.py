@@ -35,7 +35,7 @@ def test_author_connects_a_course_maps_videos_and_sets_a_rule(world):
     )["id"]
     world.gateway("PUT", f"/v1/users/{author}/roles", {"role": "author", "course_id": COURSE})
     listed = world.control("GET", "/subscriptions")
-    asked = {
+    scenario = {
         "email": "author@example.org",
         "code": "123456789",
         "course": COURSE,
@@ -46,7 +46,7 @@ def test_author_connects_a_course_maps_videos_and_sets_a_rule(world):
         "sandbox": world.sandbox_url,
         "videos": [[v["lesson"], v["media"], v["subscription"], v["title"]] for v in listed["lessons"]],
     }
-    print(run_node("course.mjs", world.gateway_url, SCREENSHOTS, asked))
+    print(run_node("course.mjs", world.gateway_url, SCREENSHOTS, scenario))
     ruled = [video["lesson"] for video in listed["lessons"][1:3]]  # one on each screen; nobody has passed them
     eventually(
         60,

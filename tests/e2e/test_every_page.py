@@ -89,7 +89,7 @@ def add_box_office(world, admin, giver):
 @pytest.mark.timeout(4000)
 @pytest.mark.parametrize("screen", ["phone", pytest.param("desk", marks=pytest.mark.long("browser"))])
 def test_every_page_is_accessible_and_fits_the_screen(world, screen):
-    behind = [daemon for daemon in services.daemons() if "INTERNAL_PORT" in services.settings(daemon)]
+    daemons_with_pages = [daemon for daemon in services.daemons() if "INTERNAL_PORT" in services.settings(daemon)]
     world.gateway_url = f"http://127.0.0.1:{free_port()}"
     media = Media(world)  # the pages of a live stream ask an edge for the chat
     world.start_all(
@@ -99,8 +99,8 @@ def test_every_page_is_accessible_and_fits_the_screen(world, screen):
             "SMTP_URL": "smtp://127.0.0.1:1",
             "MAIL_FROM": "site@example.org",
         }
-    )  # the pages of own passwords; nothing is mailed
-    for daemon in behind:
+    )  # a mail server enables the password pages; nothing is mailed
+    for daemon in daemons_with_pages:
         world.start(daemon, **(media.for_stage if daemon == "stage" else {}))
     people = world.control("POST", "/students", {"course": COURSE, "count": 8})["students"]
     lessons = [lesson for lesson, steps in world.connect_course() if steps > 0][:6]
@@ -129,15 +129,15 @@ def test_every_page_is_accessible_and_fits_the_screen(world, screen):
         ids[6],
     )
     others = {
-        who: {"email": people[number]["email"], "code": f"12345678{number}"}
-        for who, number in (("student", 4), ("support", 5), ("member", 6))
+        role: {"email": people[number]["email"], "code": f"12345678{number}"}
+        for role, number in (("student", 4), ("support", 5), ("member", 6))
     }
     for person in people[:6]:
         for lesson in lessons[:3]:
             world.pass_lesson(person["user"], lesson)
     world.publish(QUEUE, "not json")
     eventually(90, "the videos are open", lambda: world.grants() == 18)
-    rewards = add_rewards(world, ids[2])  # only who has passed a lesson keeps an earned certificate
+    rewards = add_rewards(world, ids[2])  # a student without a passed lesson would lose the certificate
     eventually(30, "the message is parked", lambda: QUEUE in world.ctl("dead-letters", "list").stdout)
     redrive = world.gateway("POST", f"/v1/dead-letters/{QUEUE}", {"reason": "try it"})["redrive_id"]
     eventually(30, "it is parked again", lambda: world.gateway("GET", f"/v1/redrives/{redrive}")["failed_again"] == 1)
@@ -167,7 +167,7 @@ def test_every_page_is_accessible_and_fits_the_screen(world, screen):
         approve=False,
         send_at=in_hours(5),
     )
-    asked = {
+    scenario = {
         "screen": screen,
         "email": people[0]["email"],
         "code": "123456780",
@@ -178,7 +178,7 @@ def test_every_page_is_accessible_and_fits_the_screen(world, screen):
         "redrive": redrive,
         "routes": page_routes(),
         "notifications": notifications,
-        "letter": broadcast["broadcast_id"],
+        "broadcast": broadcast["broadcast_id"],
         "others": others,
         "channel": channel,
         "post": post["post_id"],
@@ -187,5 +187,5 @@ def test_every_page_is_accessible_and_fits_the_screen(world, screen):
     }
     # Some pages and forms need a sign-in of the last ten minutes, and a walk may take longer.
     world.sql("alter table accounts.sessions alter created_at set default now() + interval '1 hour'")
-    print(run_node("every_page.mjs", world.gateway_url, SCREENSHOTS, asked, timeout=3600))
+    print(run_node("every_page.mjs", world.gateway_url, SCREENSHOTS, scenario, timeout=3600))
     world.assert_no_crashes()

@@ -20,6 +20,6 @@ def test_student_connects_and_reconnects_stepik(world):
             world.gateway("PUT", f"/v1/users/{user}/roles", {"role": "author", "course_id": COURSE})
         else:
             people[name]["stepik"] = world.enrol(1, accounts=False)[0][0]
-    given = {"course": COURSE, "lessons": lessons, "people": people, "sandbox": world.sandbox_url}
-    print(run_node("free_course.mjs", world.gateway_url, SCREENSHOTS, given))
+    scenario = {"course": COURSE, "lessons": lessons, "people": people, "sandbox": world.sandbox_url}
+    print(run_node("free_course.mjs", world.gateway_url, SCREENSHOTS, scenario))
     world.assert_settled(expected=4, subscriptions=4)

@@ -17,11 +17,11 @@ BOT = "7654321:AAtest-token-of-nobody"
 def test_sign_in_link_and_unlink_by_google_telegram_and_stepik(world):
     world.start("sandbox")
     world.gateway_url = f"http://127.0.0.1:{free_port()}"
-    there = subprocess.Popen(
+    script = subprocess.Popen(
         node_command("identities.mjs", world.gateway_url), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
     )
     try:
-        issuers = json.loads(next(line for line in there.stdout if line.startswith("{")))
+        issuers = json.loads(next(line for line in script.stdout if line.startswith("{")))
         world.start(
             "web-gateway",
             APP_URL=world.gateway_url,
@@ -43,21 +43,21 @@ def test_sign_in_link_and_unlink_by_google_telegram_and_stepik(world):
         )
         for email, code in (("anna@example.org", "123456789"), ("boris@example.org", "223456789")):
             world.gateway("POST", "/v1/users", {"email": email, "boom_code": code, "locale": "en"})
-        output, _ = there.communicate(
+        output, _ = script.communicate(
             json.dumps({"stepik": student["user"], "newcomer": newcomer["user"]}) + "\n", timeout=900
         )
         print(output, end="", flush=True)
-        assert there.returncode == 0, "the browser's part failed"
+        assert script.returncode == 0, "the browser's part failed"
     finally:
-        there.kill()
-        there.wait()
+        script.kill()
+        script.wait()
     linked = world.sql("select stepik_user_id, telegram_id, google_sub from accounts.users where email like 'anna%%'")
     assert linked == [(student["user"], 424242, None)], f"linked in the end: {linked}"
-    came = world.sql(
+    signed_up = world.sql(
         "select stepik_user_id from accounts.users where email = %s and created_by = 'sign-in/stepik'",
         newcomer["email"],
     )
-    assert came == [(newcomer["user"],)], f"who came by Stepik: {came}"
+    assert signed_up == [(newcomer["user"],)], f"signed up by Stepik: {signed_up}"
 
 
 def test_sign_in_by_telegrams_legacy_widget(world):

@@ -15,8 +15,8 @@ pytestmark = pytest.mark.modules()
 
 @pytest.fixture
 def brake_url(world):
-    """Yields a URL. After POST /hold an import can be started, but the gateway passes over its locked row until POST
-    /release."""
+    """Yields a URL that pauses imports. After POST /hold an import can be started, but the gateway skips its locked row
+    until POST /release."""
     with contextlib.closing(psycopg2.connect(world.database_url())) as db:
 
         def hold():
@@ -38,9 +38,9 @@ def test_author_imports_students_from_a_file_with_bad_rows(world, brake_url):
         {"email": "author@example.org", "first_name": "Anna", "boom_code": "123456789", "locale": "en"},
     )["id"]
     world.gateway("PUT", f"/v1/users/{author}/roles", {"role": "author", "course_id": COURSE})
-    asked = {"email": "author@example.org", "code": "123456789", "rows": 600, "brake": brake_url}
-    print(run_node("import.mjs", world.gateway_url, SCREENSHOTS, asked))
+    scenario = {"email": "author@example.org", "code": "123456789", "rows": 600, "brake": brake_url}
+    print(run_node("import.mjs", world.gateway_url, SCREENSHOTS, scenario))
     created = world.sql("select count(*) from accounts.users where created_by = %s", f"user/{author}")[0][0]
-    assert created == 2 * asked["rows"], f"{created} students were made, not {2 * asked['rows']}"
+    assert created == 2 * scenario["rows"], f"{created} students were made, not {2 * scenario['rows']}"
     world.assert_no_dead_letters()
     world.assert_no_crashes()

@@ -38,7 +38,7 @@ def test_the_link_leads_through_sign_in_to_the_videos(world, is_free):
     facts = {"course": COURSE, "lesson": lesson, "unsolved": unsolved, "withoutVideo": without_video}
     facts.update(author=author["email"], students=students, isFree=is_free)
     run_node("lesson_links.mjs", world.gateway_url, world.sandbox_url, SCREENSHOTS, facts)
-    world.assert_settled(2, 4)
+    world.assert_settled(expected=2, subscriptions=4)
 
 
 @pytest.mark.long("browser")

@@ -53,8 +53,8 @@ def test_latency_and_recovery_of_the_live_video(world):
             links=[school.sign_in_link(anna.email) for _ in range(2)],
         )
     )
-    for what, ms in figures.items():
-        print(f"{what}: {ms:.0f} ms", flush=True)
-    missed = {what: figures[what] for what, limit in MAX_MS.items() if figures[what] > limit}
+    for name, ms in figures.items():
+        print(f"{name}: {ms:.0f} ms", flush=True)
+    missed = {name: figures[name] for name, limit in MAX_MS.items() if figures[name] > limit}
     if b"__asan_init" not in world.program("stage").read_bytes():
         assert not missed

@@ -78,7 +78,7 @@ def test_students_guests_and_buyers_in_the_mini_app(world):
         )[0][0]
         == len(students),
     )
-    who = {}
+    by_screen = {}
     for number, (screen, student) in enumerate(zip(SCREENS, students)):
         world.gateway(
             "POST",
@@ -96,7 +96,12 @@ def test_students_guests_and_buyers_in_the_mini_app(world):
             1000 + number,
             student["email"],
         )
-        who[screen] = {"telegram": 1000 + number, "user": student["user"], "lesson": lessons[number], "course": COURSE}
+        by_screen[screen] = {
+            "telegram": 1000 + number,
+            "user": student["user"],
+            "lesson": lessons[number],
+            "course": COURSE,
+        }
     world.start("guest-list")
     for number, screen in enumerate(SCREENS):
         guest = f"guest-{screen}@example.org"
@@ -107,8 +112,10 @@ def test_students_guests_and_buyers_in_the_mini_app(world):
             guest,
         )
         world.gateway("POST", "/v1/guests", {"course_id": COURSE, "email": guest, "until": "2090-02-01T00:00:00Z"})
-        who[screen]["guest"] = 2000 + number
-        who[screen]["link"] = world.gateway("POST", "/v1/guest-links", {"course_id": COURSE, "usage_limit": 1})["url"]
+        by_screen[screen]["guest"] = 2000 + number
+        by_screen[screen]["link"] = world.gateway("POST", "/v1/guest-links", {"course_id": COURSE, "usage_limit": 1})[
+            "url"
+        ]
     open_shop(world, lessons[3])
     author = world.gateway(
         "POST", "/v1/users", {"email": "author@example.org", "boom_code": "223456789", "locale": "en"}
@@ -116,7 +123,7 @@ def test_students_guests_and_buyers_in_the_mini_app(world):
     world.gateway("PUT", f"/v1/users/{author}/roles", {"role": "author", "course_id": COURSE})
     world.gateway("POST", "/v1/users", {"email": "asker@example.org", "boom_code": "323456789", "locale": "en"})
     for screen in SCREENS:
-        who[screen]["stranger"] = world.control(
+        by_screen[screen]["stranger"] = world.control(
             "POST", "/telegram/users", {"first_name": "Anna", "language_code": "en"}
         )["user"]
     print(
@@ -126,11 +133,11 @@ def test_students_guests_and_buyers_in_the_mini_app(world):
             world.sandbox_url,
             telegram,
             SCREENSHOTS,
-            {"bot": BOT_TOKEN, "students": who},
+            {"bot": BOT_TOKEN, "students": by_screen},
         )
     )
     for screen in SCREENS:
-        assert_one_message_after_buying(world, who[screen]["stranger"])
+        assert_one_message_after_buying(world, by_screen[screen]["stranger"])
     for secret in ("id_recovery", "hash=", "123456780"):
         assert secret not in world.log("web-gateway"), f"{secret} is in the gateway's log"
     world.assert_no_dead_letters()

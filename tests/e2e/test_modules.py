@@ -84,12 +84,12 @@ def test_no_page_fails_or_has_a_dead_link(school):
         walks["buyer's Mini App"] = MiniAppCrawler(Visitor(site), school.people["administrator"]["telegram"], routes)
     # Real ids come first, because a walk opens only one URL of each kind.
     urls = school.unlinked_paths + sorted((url_of(route, school) for route in routes), key=lambda u: UNKNOWN_ID in u)
-    for who, walk in walks.items():
+    for walker, walk in walks.items():
         for url in urls:
             if url in school.unlinked_paths or url.startswith("/app") == isinstance(walk, MiniAppCrawler):
                 walk.follow(url)
 
-    problems = [f"{who}: {problem}" for who, walk in walks.items() for problem in walk.problems]
+    problems = [f"{walker}: {problem}" for walker, walk in walks.items() for problem in walk.problems]
     opened = {url for walk in walks.values() for url in walk.opened}
     for route in routes:
         if not re.search("|".join(WITHOUT_SAMPLE), route) and not any(matches(route, url) for url in opened):

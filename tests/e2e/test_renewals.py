@@ -34,11 +34,11 @@ def shop(running_shop):
     running_shop.settle()
 
 
-def charges_of(shop, who):
+def charges_of(shop, buyer):
     """The states of the charges that billing has started."""
     started = """select p.state from billing.payments p join billing.orders using (order_id)
         where subscription_id = %s and charged_method_token is not null order by p.created_at"""
-    return [state for state, in shop.world.sql(started, who.order)]
+    return [state for state, in shop.world.sql(started, buyer.order)]
 
 
 def test_buyer_and_seller_in_the_browser(shop):
@@ -49,47 +49,47 @@ def test_buyer_and_seller_in_the_browser(shop):
         screen: {"buyer": shop.add_buyer("yookassa").email, "failing": failing.email, "author": AUTHOR}
         for screen in ("desk", "phone")
     }
-    what = {"product": shop.product, "sandbox": shop.world.sandbox_url, "people": people}
-    run_node("renewals.mjs", shop.world.gateway_url, SCREENSHOTS, what)
+    scenario = {"product": shop.product, "sandbox": shop.world.sandbox_url, "people": people}
+    run_node("renewals.mjs", shop.world.gateway_url, SCREENSHOTS, scenario)
 
 
 def test_each_provider_renews_at_the_agreed_price_until_cancelled(shop):
-    everybody = [shop.subscribe(provider) for provider in PRICES]
-    once = shop.add_buyer("stripe")
-    shop.pay(once, single := shop.order(once))
+    subscribers = [shop.subscribe(provider) for provider in PRICES]
+    one_time_buyer = shop.add_buyer("stripe")
+    shop.pay(one_time_buyer, single := shop.order(one_time_buyer))
     shop.wait_until_paid(single)
-    for who in everybody:
-        who.phone.wait_for_message("You now have access", "Next payment:")
+    for buyer in subscribers:
+        buyer.phone.wait_for_message("You now have access", "Next payment:")
     expiring = {user for user, in shop.world.sql("select user_id from accounts.personal_access_ends")}
-    assert once.user_id in expiring and not expiring & {who.user_id for who in everybody}
+    assert one_time_buyer.user_id in expiring and not expiring & {buyer.user_id for buyer in subscribers}
     dearer = [{"currency": currency, "amount": "900"} for currency, _ in PRICES.values()]
     shop.add_product("Python club", shop.product, prices=dearer)
 
     # A reminder expires at the renewal, so the clock must not get there before the bot has sent it.
     shop.run_until(shop.now() + 28 * DAY)
-    reminders = [who.phone.wait_for_message("renews soon", "Next payment:") for who in everybody]
-    assert all(len(shop.periods(who)) == 1 for who in everybody)
+    reminders = [buyer.phone.wait_for_message("renews soon", "Next payment:") for buyer in subscribers]
+    assert all(len(shop.periods(buyer)) == 1 for buyer in subscribers)
 
     shop.run_until(shop.now() + 5 * DAY)
-    assert not shop.has_access(once)
-    for who, reminder in zip(everybody, reminders):
-        first, second = shop.periods(who)
-        assert (second[1], second[2]) == (PRICES[who.provider][1], first[3])
-        assert shop.has_access(who)
-        assert who.phone.wait_for_message("is renewed")["message_id"] > reminder["message_id"]
-        assert not any("expires soon" in m.get("text", "") for m in who.phone.messages())
+    assert not shop.has_access(one_time_buyer)
+    for buyer, reminder in zip(subscribers, reminders):
+        first, second = shop.periods(buyer)
+        assert (second[1], second[2]) == (PRICES[buyer.provider][1], first[3])
+        assert shop.has_access(buyer)
+        assert buyer.phone.wait_for_message("is renewed")["message_id"] > reminder["message_id"]
+        assert not any("expires soon" in m.get("text", "") for m in buyer.phone.messages())
 
-        who.phone.press(reminder, "renewal_")  # the first tap
-        question = who.phone.wait_for_edit(reminder, "you keep your access until")
-        who.phone.press(question, "renewal_")
-        who.phone.wait_for_message("is cancelled", "You have access until")
-        assert shop.has_access(who)
+        buyer.phone.press(reminder, "renewal_")  # the first tap
+        question = buyer.phone.wait_for_edit(reminder, "you keep your access until")
+        buyer.phone.press(question, "renewal_")
+        buyer.phone.wait_for_message("is cancelled", "You have access until")
+        assert shop.has_access(buyer)
 
     shop.settle()
     before = shop.provider_payments()
     shop.run_until(shop.now() + 33 * DAY)
     assert shop.provider_payments() == before
-    assert not any(shop.has_access(who) for who in everybody)
+    assert not any(shop.has_access(buyer) for buyer in subscribers)
     tokens = "select from billing.payments join billing.orders using (order_id) where product_id = %s and charged_method_token <> ''"
     assert not shop.world.sql(tokens, shop.product)
     shop.assert_ledgers_agree()
@@ -100,8 +100,8 @@ def test_failed_charge_has_three_days_of_grace(shop):
         shop.subscribe(provider) for provider in ("stripe", "yookassa", "stripe", "yookassa", "stars")
     )
     revokes = shop.subscribe("yookassa")
-    for who in (recovers, never, pays, no_stars):
-        shop.decline(who, "insufficient_funds")
+    for buyer in (recovers, never, pays, no_stars):
+        shop.decline(buyer, "insufficient_funds")
     shop.decline(expired, "expired_card")
     shop.decline(revokes, "permission_revoked")
     due = shop.state(never).renews_at
@@ -116,7 +116,7 @@ def test_failed_charge_has_three_days_of_grace(shop):
     shop.pay_by_hand(pays)
 
     shop.run_until(due + 2 * DAY + 23 * HOUR)
-    assert all(shop.has_access(who) for who in (recovers, never, expired, pays))
+    assert all(shop.has_access(buyer) for buyer in (recovers, never, expired, pays))
     unlocked = "select from access.v_grants where user_id = %s and state = 'confirmed' and revoked_by is null"
     assert shop.world.sql(unlocked, never.user_id)
 
@@ -124,8 +124,8 @@ def test_failed_charge_has_three_days_of_grace(shop):
     assert charges_of(shop, recovers) == ["cancelled", "succeeded"]
     assert charges_of(shop, never) == ["cancelled"] * 4
     assert charges_of(shop, expired) == ["cancelled"]
-    for who in (never, expired, no_stars):
-        assert shop.state(who).cancel_reason == "payment_failed" and not shop.has_access(who)
+    for buyer in (never, expired, no_stars):
+        assert shop.state(buyer).cancel_reason == "payment_failed" and not shop.has_access(buyer)
 
     shop.run_until(due + 33 * DAY)  # the card with which the buyer paid by hand is the saved one now
     assert charges_of(shop, pays) == ["cancelled", "succeeded"]
@@ -133,17 +133,17 @@ def test_failed_charge_has_three_days_of_grace(shop):
 
 
 def test_a_failed_renewal_comes_first_until_it_is_settled(shop):
-    who = shop.subscribe("yookassa")
-    shop.decline(who, "expired_card")
-    shop.run_until(shop.state(who).renews_at + HOUR)
-    unpaid, browser = f"/purchases/{shop.state(who).unpaid_order_id}", shop.visit(who.email)
+    buyer = shop.subscribe("yookassa")
+    shop.decline(buyer, "expired_card")
+    shop.run_until(shop.state(buyer).renews_at + HOUR)
+    unpaid, browser = f"/purchases/{shop.state(buyer).unpaid_order_id}", shop.visit(buyer.email)
     for path in ("/dashboard", "/library"):
         first_item = browser.get(path).split("data-kind=")[1]
         assert "Renewal failed" in first_item and "Payment is due by" in first_item and unpaid in first_item
     for command in ("/home", "/library"):
-        reply = who.phone.ask(command, "Renewal failed", "Payment is due by")
-        assert who.phone.buttons(reply)[0][2].endswith(unpaid)
-    browser.send(f"/purchases/{who.order}/subscription", f"/purchases/{who.order}/subscription")
+        reply = buyer.phone.ask(command, "Renewal failed", "Payment is due by")
+        assert buyer.phone.buttons(reply)[0][2].endswith(unpaid)
+    browser.send(f"/purchases/{buyer.order}/subscription", f"/purchases/{buyer.order}/subscription")
     assert "Renewal failed" not in browser.get("/dashboard")
 
 
@@ -169,8 +169,8 @@ def test_renewal_follows_what_has_changed_since_the_last_one(shop):
     assert shop.state(rejected).state == "active"
     shop.jump_to(shop.now() + 25 * HOUR)
     shop.settle()
-    for who in (narrowed, widened):
-        assert shop.world.sql("select contents from billing.orders where order_id = %s", shop.periods(who)[1][0]) == [
+    for buyer in (narrowed, widened):
+        assert shop.world.sql("select contents from billing.orders where order_id = %s", shop.periods(buyer)[1][0]) == [
             (course,)
         ]
     rejected.phone.wait_for_message("We could not renew", "Pay by")
@@ -221,50 +221,52 @@ def test_what_else_ends_a_subscription(shop):
         eventually(60, f"cancelled for {reason}", lambda: shop.state(ended[reason]).cancel_reason == reason)
 
     shop.run_until(shop.now() + 34 * DAY)
-    assert {shop.state(who).cancel_reason: who for who in ended.values()} == ended
-    assert all(len(shop.periods(who)) == 1 for who in (*ended.values(), gifted))
+    assert {shop.state(buyer).cancel_reason: buyer for buyer in ended.values()} == ended
+    assert all(len(shop.periods(buyer)) == 1 for buyer in (*ended.values(), gifted))
     assert shop.state(gifted).state == "active" and shop.has_access(gifted)
-    people = [who.phone.id for who in (*ended.values(), closed) if who.provider == "stars"]
-    payers = [one["source"]["user"]["id"] for one in shop.star_transactions() if "source" in one]
+    people = [buyer.phone.id for buyer in (*ended.values(), closed) if buyer.provider == "stars"]
+    payers = [
+        transaction["source"]["user"]["id"] for transaction in shop.star_transactions() if "source" in transaction
+    ]
     assert sorted(payer for payer in payers if payer in people) == sorted(people), "Telegram charged again"
     assert shop.world.calls("stripe", "/detach") > 0
 
 
 def test_keys_of_another_account_need_a_confirmation_and_can_be_taken_back(shop):
-    who, form = shop.subscribe("stripe"), "/admin/sales/payment-methods/stripe"
+    buyer, form = shop.subscribe("stripe"), "/admin/sales/payment-methods/stripe"
     right = shop.world.control("GET", "/payments/shops")["stripe"][0]["secret_key"]
     shop.world.control("PUT", "/payments/stripe", {"secret_key": (wrong := right + "Other")})
     with pytest.raises(Refused, match="cannot charge your subscribers"):
         shop.visit(AUTHOR).send(form, form, secret=wrong)
     shop.visit(AUTHOR).send(form, form, secret=wrong, subscriptions_affected="1")
     try:
-        shop.run_until(shop.state(who).renews_at + HOUR)
-        who.phone.wait_for_message("We could not renew")
+        shop.run_until(shop.state(buyer).renews_at + HOUR)
+        buyer.phone.wait_for_message("We could not renew")
         assert "does not recognize 1 saved card" in shop.visit(AUTHOR).get("/admin")
     finally:
         shop.visit(AUTHOR).send(form, form, secret=right)
     shop.run_until(shop.now() + 2 * DAY)
-    assert charges_of(shop, who) == ["failed", "succeeded"]
+    assert charges_of(shop, buyer) == ["failed", "succeeded"]
 
 
 def test_pause_postpones_a_card_and_refunds_stars(shop):
-    card, stars = everybody = [shop.subscribe("yookassa"), shop.subscribe("stars")]
+    card, stars = subscribers = [shop.subscribe("yookassa"), shop.subscribe("stars")]
     shop.world.sql("update catalog.courses set state = 'paused'")
     try:
         shop.run_until(shop.now() + 35 * DAY)
-        for who in everybody:
-            who.phone.wait_for_message("is on hold", "paused")
-            assert len(shop.periods(who)) == 1 and shop.has_access(who)
-            assert who.email in shop.visit(AUTHOR).get("/admin/sales/subscriptions?state=postponed")
+        for buyer in subscribers:
+            buyer.phone.wait_for_message("is on hold", "paused")
+            assert len(shop.periods(buyer)) == 1 and shop.has_access(buyer)
+            assert buyer.email in shop.visit(AUTHOR).get("/admin/sales/subscriptions?state=postponed")
         stars.phone.wait_for_message("250", "Your refund for")
     finally:
         shop.world.sql("update catalog.courses set state = 'connected'")
     resumed = shop.now()
     shop.run_until(resumed + 27 * DAY)
-    for who in everybody:
-        _, (_, _, begins, ends) = shop.periods(who)
+    for buyer in subscribers:
+        _, (_, _, begins, ends) = shop.periods(buyer)
         assert begins > resumed and ends - begins >= 30 * DAY
-        shop.cancel_on_site(who)
+        shop.cancel_on_site(buyer)
 
     # Boomstream may ignore an earlier expiry, so the buyer is deleted when the paid period ends, without the grace.
     shop.run_until(shop.state(card).paid_until + HOUR)
@@ -308,7 +310,7 @@ def test_outage_uses_no_grace_and_a_late_charge_is_announced(shop):
 
 @pytest.mark.long("renewals")
 def test_restored_backup_charges_nobody_twice(shop):
-    everybody = [shop.subscribe(provider) for provider in PRICES]
+    subscribers = [shop.subscribe(provider) for provider in PRICES]
     leaves = shop.subscribe("stripe")
     shop.run_until(shop.now() + 24 * DAY)
     shop.back_up()
@@ -320,14 +322,14 @@ def test_restored_backup_charges_nobody_twice(shop):
     shop.settle()
     shop.run_until(shop.now() + 2 * DAY)
     assert shop.provider_payments() == before
-    assert [len(shop.periods(who)) for who in everybody] == [2, 2, 2]
+    assert [len(shop.periods(buyer)) for buyer in subscribers] == [2, 2, 2]
     assert shop.state(leaves).cancel_reason == "method_revoked"
     shop.assert_ledgers_agree()
 
 
 @pytest.mark.long("renewals")
 def test_restored_cancellation_keeps_the_period_that_was_paid_before_it(shop):
-    everybody, erased = [shop.subscribe(provider) for provider in PRICES], shop.subscribe("yookassa")
+    subscribers, erased = [shop.subscribe(provider) for provider in PRICES], shop.subscribe("yookassa")
     shop.run_until(shop.now() + 29 * DAY)
     shop.back_up()
     shop.world.stop("billing")
@@ -338,8 +340,8 @@ def test_restored_cancellation_keeps_the_period_that_was_paid_before_it(shop):
     shop.start_daemons()
     shop.settle()
     assert len(shop.periods(erased)) == 1
-    for who in everybody:
-        shop.cancel_on_site(who)
+    for buyer in subscribers:
+        shop.cancel_on_site(buyer)
     shop.settle()
     before = shop.provider_payments()
 
@@ -347,13 +349,13 @@ def test_restored_cancellation_keeps_the_period_that_was_paid_before_it(shop):
     shop.settle()
     shop.reconcile()
     assert shop.provider_payments() == before
-    for who in everybody:
-        assert len(shop.periods(who)) == 2 and shop.has_access(who) and shop.state(who).cancel_reason == "buyer"
+    for buyer in subscribers:
+        assert len(shop.periods(buyer)) == 2 and shop.has_access(buyer) and shop.state(buyer).cancel_reason == "buyer"
 
 
 def test_a_charge_that_a_cancellation_overtakes_is_refunded(shop):
-    who = shop.subscribe("yookassa")
-    due = shop.state(who).renews_at
+    buyer = shop.subscribe("yookassa")
+    due = shop.state(buyer).renews_at
     shop.run_until(due - HOUR)
     earlier = shop.provider_payments()
     slow_charge = {"target": "yookassa", "kind": "latency", "millis": 8000, "body_has": "payment_method_id"}
@@ -361,19 +363,19 @@ def test_a_charge_that_a_cancellation_overtakes_is_refunded(shop):
     try:
         shop.jump_to(due)
         eventually(60, "the charge is sent", lambda: shop.world.control("GET", "/faults")["faults"][-1]["hits"])
-        shop.cancel_on_site(who)
+        shop.cancel_on_site(buyer)
     finally:
         shop.world.control("DELETE", "/faults")
     price = PRICES["yookassa"][1]
     new_payments = lambda: [row[1:3] for payment, row in shop.provider_payments().items() if payment not in earlier]
     eventually(120, "the charge is refunded", lambda: new_payments() == [(price, price)])
     shop.settle()
-    assert len(shop.periods(who)) == 1
+    assert len(shop.periods(buyer)) == 1
 
 
 def test_change_of_card_never_pays_a_period_twice(shop):
     changes, abandons, races, too_late = (shop.subscribe(provider) for provider in ("stripe", "yookassa") * 2)
-    page = lambda who: text_of(shop.visit(who.email).get(f"/purchases/{who.order}/subscription"))
+    page = lambda buyer: text_of(shop.visit(buyer.email).get(f"/purchases/{buyer.order}/subscription"))
     assert "Visa •••• 4242" in page(changes) and "MasterCard •••• 4444" in page(abandons)
     stars = shop.subscribe("stars")
     assert "from your balance" in page(stars) and not shop.begin_card_change(stars)
@@ -400,10 +402,10 @@ def test_change_of_card_never_pays_a_period_twice(shop):
     assert not shop.world.sql("select from billing.orders where product_id = %s and period = 3", shop.product)
 
     shop.run_until(due + 33 * DAY)
-    for who, automatic in ((changes, 1), (abandons, 2), (races, 1), (too_late, 2)):
-        _, totals, begins, ends = zip(*shop.periods(who))
-        assert totals == (PRICES[who.provider][1],) * 3 and begins[1:] == ends[:-1]
-        assert charges_of(shop, who) == ["succeeded"] * automatic
+    for buyer, automatic in ((changes, 1), (abandons, 2), (races, 1), (too_late, 2)):
+        _, totals, begins, ends = zip(*shop.periods(buyer))
+        assert totals == (PRICES[buyer.provider][1],) * 3 and begins[1:] == ends[:-1]
+        assert charges_of(shop, buyer) == ["succeeded"] * automatic
     shop.assert_ledgers_agree()
 
 
@@ -420,12 +422,12 @@ def test_renewal_is_refused_where_it_cannot_work(shop):
 
     shop.world.control("PUT", "/payments/yookassa", {"recurring": False})
     try:
-        who = shop.add_buyer("yookassa")
-        order = shop.order(who, renews="on")
-        page = lambda: text_of(shop.visit(who.email).get(f"/purchases/{order}"))
+        buyer = shop.add_buyer("yookassa")
+        order = shop.order(buyer, renews="on")
+        page = lambda: text_of(shop.visit(buyer.email).get(f"/purchases/{order}"))
         eventually(60, "the buyer is told", lambda: "You can pay for one period" in page(), every=1)
-        shop.visit(who.email).send(f"/purchases/{order}", f"/purchases/{order}/pay", payment_method="yookassa")
-        shop.pay(who, order)
+        shop.visit(buyer.email).send(f"/purchases/{order}", f"/purchases/{order}/pay", payment_method="yookassa")
+        shop.pay(buyer, order)
         shop.wait_until_paid(order)
         assert "does not renew automatically" in page()
         assert "refused to save" in shop.visit(AUTHOR).get("/admin/sales/payment-methods/yookassa")
@@ -437,19 +439,21 @@ def test_renewal_is_refused_where_it_cannot_work(shop):
 
 
 def test_bot_sells_a_subscription_in_the_chat(shop):
-    who = shop.add_buyer("stars")
+    buyer = shop.add_buyer("stars")
     short_id = shop.world.sql("select rtrim(encode(uuid_send(%s), 'base64'), '=')", shop.product)
-    menu = who.phone.wait_for_message()
-    press = {"user": who.phone.id, "message": menu["message_id"], "data": f"buy_{short_id[0][0]}_250"}
+    menu = buyer.phone.wait_for_message()
+    press = {"user": buyer.phone.id, "message": menu["message_id"], "data": f"buy_{short_id[0][0]}_250"}
     version = lambda: shop.world.sql("select billing.terms_version(%s)", shop.product)[0][0]
     outdated = f"{press['data']}_{version()}_renews"
     shop.add_product("Python club", shop.product, contents=[{"course_id": COURSE, "lesson_id": shop.lesson}])
     shop.world.control("POST", "/telegram/press", {**press, "data": outdated})
-    who.phone.wait_for_message("The seller has changed this offer")
+    buyer.phone.wait_for_message("The seller has changed this offer")
     shop.world.control("POST", "/telegram/press", {**press, "data": f"{press['data']}_{version()}"})
-    who.phone.press(who.phone.wait_for_message("The invoice expires"), "buy_")
-    invoice = who.phone.wait_for_message("Telegram will charge ⭐ 250 now", "every 30 days")
-    shop.world.control("POST", "/telegram/pay", {"user": who.phone.id, "invoice": who.phone.button(invoice, "http")})
-    paid = who.phone.wait_for_message("You now have access", "Next payment:")
-    who.phone.send("/subscriptions")
-    who.phone.wait_for_message("Subscriptions", "Python club", "Next payment:", after=paid["message_id"])
+    buyer.phone.press(buyer.phone.wait_for_message("The invoice expires"), "buy_")
+    invoice = buyer.phone.wait_for_message("Telegram will charge ⭐ 250 now", "every 30 days")
+    shop.world.control(
+        "POST", "/telegram/pay", {"user": buyer.phone.id, "invoice": buyer.phone.button(invoice, "http")}
+    )
+    paid = buyer.phone.wait_for_message("You now have access", "Next payment:")
+    buyer.phone.send("/subscriptions")
+    buyer.phone.wait_for_message("Subscriptions", "Python club", "Next payment:", after=paid["message_id"])

@@ -33,13 +33,13 @@ def unlocked_at_boomstream(world):
 
 
 @pytest.fixture
-def mail():
+def mail_port():
     """The port of the mail server that the browser's script runs."""
     return free_port()
 
 
 @pytest.fixture
-def lessons(world, mail):
+def lessons(world, mail_port):
     """Starts the system with a course and its author. Returns the lessons whose videos are not free."""
     world.gateway_url = f"http://127.0.0.1:{free_port()}"
     world.sandbox_url = f"http://127.0.0.1:{free_port()}"
@@ -47,7 +47,7 @@ def lessons(world, mail):
     world.start_all(
         web_gateway={
             "APP_URL": world.gateway_url,
-            "SMTP_URL": f"smtp://127.0.0.1:{mail}/site.example.org",
+            "SMTP_URL": f"smtp://127.0.0.1:{mail_port}/site.example.org",
             "MAIL_FROM": "site@example.org",
             "STEPIK_LOGIN_CLIENT_ID": "sandbox-client",
             "STEPIK_LOGIN_CLIENT_SECRET": "sandbox-secret",
@@ -83,7 +83,7 @@ def shop(world, lessons):
 
 
 @pytest.mark.usefixtures("shop")
-def test_strangers_sign_up_and_buy_by_email_telegram_and_stepik(world, mail):
+def test_strangers_sign_up_and_buy_by_email_telegram_and_stepik(world, mail_port):
     shop = "/shop/" + put_on_sale(
         world.visitor("author@example.org"),
         {"RUB": "1500"},
@@ -98,7 +98,11 @@ def test_strangers_sign_up_and_buy_by_email_telegram_and_stepik(world, mail):
     event = add_show(school, [("Entry", "700", None)], title="Live coding", venue="Tverskaya 7", **times)["path"]
     ((student, _),) = world.enrol(1, accounts=False)
     earlier = [user for user, in world.sql("select id::text from accounts.users")]
-    print(run_node("guest_checkout.mjs", world.gateway_url, world.sandbox_url, SCREENSHOTS, shop, mail, student, event))
+    print(
+        run_node(
+            "guest_checkout.mjs", world.gateway_url, world.sandbox_url, SCREENSHOTS, shop, mail_port, student, event
+        )
+    )
     created = world.sql(
         "select u.created_by, u.telegram_id is not null, count(o.paid_at) from accounts.users u"
         " left join billing.orders o on o.user_id = u.id where u.created_by like 'sign-in/%%'"
@@ -117,9 +121,9 @@ def test_strangers_sign_up_and_buy_by_email_telegram_and_stepik(world, mail):
 def test_purchases_by_every_provider_then_refunds_and_reports(world, lessons, shop):
     """The older worker's statistics come last, because they report on these orders."""
     reviews = sell_review_package(world.visitor("author@example.org"), COURSE, "Homework review", {"RUB": "700"})
-    who = {"reviews": f"/shop/{reviews}", "token": TOKEN}
+    scenario = {"reviews": f"/shop/{reviews}", "token": TOKEN}
     for number, (screen, (student, _)) in enumerate(zip(SCREENS, world.enrol(len(SCREENS), accounts=False))):
-        who[screen] = {
+        scenario[screen] = {
             "email": f"{screen}@example.org",
             "code": f"12345678{number}",
             "lesson": lessons[number],
@@ -129,10 +133,10 @@ def test_purchases_by_every_provider_then_refunds_and_reports(world, lessons, sh
             "POST",
             "/v1/users",
             {
-                "email": who[screen]["email"],
+                "email": scenario[screen]["email"],
                 "first_name": "Ann",
                 "stepik_user_id": student,
-                "boom_code": who[screen]["code"],
+                "boom_code": scenario[screen]["code"],
                 "locale": "en",
             },
         )
@@ -142,38 +146,40 @@ def test_purchases_by_every_provider_then_refunds_and_reports(world, lessons, sh
         screen: dict(zip(PROVIDERS, (student for student, _ in world.enrol(len(PROVIDERS), accounts=False))))
         for screen in (*SCREENS, "plain")
     }
-    who["strangers"] = {**by_screen, "lesson": lessons[-1]}
+    scenario["strangers"] = {**by_screen, "lesson": lessons[-1]}
     strangers = [student for by_provider in by_screen.values() for student in by_provider.values()]
     for student in strangers:
         world.pass_lesson(student, lessons[-1])
     eventually(60, "the free lesson plays", lambda: world.sql("select 1 from access.v_free_lessons"))
     eventually(
         60,
-        "what they passed is known here",
+        "their passed lessons are synced",
         lambda: world.sql(
             "select count(*) from learning.v_lesson_state where passed and lesson_id = any (%s)", lessons
         )[0][0]
         == len(SCREENS) + len(strangers),
     )
-    print(run_node("shop.mjs", world.gateway_url, world.sandbox_url, SCREENSHOTS, shop, who))
+    print(run_node("shop.mjs", world.gateway_url, world.sandbox_url, SCREENSHOTS, shop, scenario))
     paid = [p["status"] for p in world.control("GET", "/payments")["payments"]]
     assert (
         sorted(paid) == ["canceled"] * 2 + ["complete"] * 4 + ["open"] + ["paid"] * 3 + ["succeeded"] * 5
     ), f"payments at the providers: {paid}"
     seller = world.visitor("author@example.org")
-    (asked,) = world.sql("select order_id::text from billing.refund_requests")[0]
-    page, before = f"/admin/sales/orders/{asked}", unlocked_at_boomstream(world)
+    (requested_order,) = world.sql("select order_id::text from billing.refund_requests")[0]
+    page, before = f"/admin/sales/orders/{requested_order}", unlocked_at_boomstream(world)
     seller.send(page, f"{page}/request", grant=re.search(r'name="grant" value="(\d+)"', seller.get(page))[1])
     eventually(
         60,
-        "all money that was asked for is back, and the video closed",
+        "the requested refund is paid, and the video is locked",
         lambda: unlocked_at_boomstream(world) == before - 1
         and world.sql("select 1 from billing.refunds where state = 'returned' and amount = 150000"),
     )
     (order,) = world.sql("select order_id::text from billing.orders where state = 'paid' and total = 150000 limit 1")[0]
     before = unlocked_at_boomstream(world)
     world.gateway("POST", f"/v1/orders/{order}/refund", {"amount": "1500", "reason": "a change of mind"})
-    eventually(60, "what was given back is closed at Boomstream", lambda: unlocked_at_boomstream(world) == before - 1)
+    eventually(
+        60, "the refunded order's video is locked at Boomstream", lambda: unlocked_at_boomstream(world) == before - 1
+    )
     world.assert_no_dead_letters()
     check_access_expiry(world, seller)
     run_legacy_worker(world, seller, sell_review_package(seller, COURSE, "Homework reviews", {"RUB": "700"}))

@@ -40,7 +40,7 @@ def course(world):
         )[0][0]
         == len(students),
     )
-    who = {}
+    by_screen = {}
     for number, (screen, student) in enumerate(zip(SCREENS, students)):
         code = f"12345678{number}"
         world.gateway(
@@ -54,7 +54,7 @@ def course(world):
                 "locale": "en",
             },
         )
-        who[screen] = {
+        by_screen[screen] = {
             "email": student["email"],
             "code": code,
             "user": student["user"],
@@ -63,22 +63,28 @@ def course(world):
             "course": COURSE,
             "all": with_tasks,
         }
-    return who
+    return by_screen
 
 
 def visit(world, course, screens, grants):
     """The students of these screens go through the site, which unlocks `grants` videos. Returns the script's output."""
-    who = {screen: course[screen] for screen in screens}
-    output = run_node("site.mjs", world.gateway_url, world.sandbox_url, SCREENSHOTS, who)
+    by_screen = {screen: course[screen] for screen in screens}
+    output = run_node("site.mjs", world.gateway_url, world.sandbox_url, SCREENSHOTS, by_screen)
     world.assert_settled(expected=grants, subscriptions=grants)
     buyers = world.buyers()
     assert not any(
-        b["email"] == one["email"] and b["hash"] == one["code"] for b in buyers for one in who.values()
-    ), "Boomstream has a code that lets in here"
+        b["email"] == student["email"] and b["hash"] == student["code"]
+        for b in buyers
+        for student in by_screen.values()
+    ), "Boomstream has a student's access code for this site"
     log = world.log("web-gateway")
     assert not [
         secret
-        for secret in ("id_recovery", *(one["code"] for one in who.values()), *(b["hash"] for b in buyers))
+        for secret in (
+            "id_recovery",
+            *(student["code"] for student in by_screen.values()),
+            *(b["hash"] for b in buyers),
+        )
         if secret in log
     ]
     return output
@@ -112,12 +118,12 @@ def test_open_page_follows_a_grant_within_three_seconds(world, course):
 
 def test_student_without_javascript_watches_and_deletes_the_account(world, course):
     visit(world, course, ["script-less"], grants=1)
-    leaves = course["script-less"]
-    run_node("delete_account.mjs", world.gateway_url, leaves["email"], leaves["code"])
+    leaver = course["script-less"]
+    run_node("delete_account.mjs", world.gateway_url, leaver["email"], leaver["code"])
     eventually(
         60,
         "the student's video is closed at Boomstream",
-        lambda: leaves["email"] not in {b["email"] for b in world.buyers() if b["live"]}
+        lambda: leaver["email"] not in {b["email"] for b in world.buyers() if b["live"]}
         and world.grants("revoked") == 1,
     )
     world.assert_no_dead_letters()

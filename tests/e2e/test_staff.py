@@ -78,14 +78,14 @@ def test_author_writes_to_students_who_are_stuck(world, lesson):
         "id"
     ]
     world.gateway("PUT", f"/v1/users/{vera}/roles", {"role": "author", "course_id": COURSE})
-    what = {
+    scenario = {
         "port": port,
         "lesson": lesson,
         "author": author,
         "chat": f"{world.sandbox_url}/control/telegram/chat?user={olga.id}",
         "rita": {"id": ids["rita"], "email": "rita@example.org", "code": f"777{broadcasts.FIRST + 2}"},
     }
-    print(run_node("broadcasts.mjs", world.gateway_url, SCREENSHOTS, what))
+    print(run_node("broadcasts.mjs", world.gateway_url, SCREENSHOTS, scenario))
     broadcasts.check_api(world, ids)
 
 

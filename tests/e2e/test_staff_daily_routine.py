@@ -1,5 +1,5 @@
 """A morning with 200 students and a team of three: the owner, a curator and a checker of homework. Each begins at
-Today and sees only their own lines and menu entries; the bot says the same words. The ten most frequent things
+Today and sees only their own lines and menu entries; the bot's /admin has the same lines. The most frequent things
 that an author does are clicked through from Today, and the clicks are counted."""
 from shop import sell_review_package
 import pytest
@@ -12,7 +12,10 @@ from support.world import COURSE, eventually, free_port
 
 pytestmark = pytest.mark.modules("billing", "fulfilment", "guest-list", "monitor", "webhook-sender")
 
-STUDENTS, STUCK, AWAY, PASSING = 200, 22, 23, 6
+STUDENTS = 200
+STUCK = 22  # are active, but have not passed their lesson for weeks
+AWAY = 23  # have not been active for 20 days
+PASSING = 6  # pass one, two or three lessons this morning
 FIRST_NAMES = [
     "Anna",
     "Boris",
@@ -53,10 +56,13 @@ def add_students(world, students, lessons):
     ids = [s["user"] for s in students]
     world.sql(
         """insert into accounts.users (id, email, first_name, last_name, stepik_user_id, locale)
-        select gen_random_uuid(), 'student.' || id || '@example.org', (%s::text[])[1 + ordinal %% 13], (%s::text[])[1 + ordinal %% 16], id, 'en'
+        select gen_random_uuid(), 'student.' || id || '@example.org', (%s::text[])[1 + ordinal %% %s],
+            (%s::text[])[1 + ordinal %% %s], id, 'en'
         from unnest(%s::bigint[]) with ordinality as s (id, ordinal)""",
         FIRST_NAMES,
+        len(FIRST_NAMES),
         LAST_NAMES,
+        len(LAST_NAMES),
         ids,
     )
     world.sql("insert into catalog.player_statuses values (%s, 'reporting')", COURSE)
@@ -67,7 +73,7 @@ def add_students(world, students, lessons):
         stuck,
         away,
     )
-    # The others are newcomers, or they would be stuck, too.
+    # The others joined three days ago. With an older date they would count as stuck, too.
     world.sql(
         "update learning.enrollments set date_joined = now() - interval '3 days' where stepik_user_id <> all (%s)",
         stuck + away,
@@ -102,22 +108,22 @@ def add_team(world):
         )
 
 
-def buy_and_ask(world, student):
+def add_orders_homework_and_question(world, student):
     """Three orders are paid, two homework submissions sent, and a question asked."""
-    market = PurchaseScenario(world, buyers=3, products=1)
+    purchases = PurchaseScenario(world, buyers=3, products=1)
     author = world.visitor("author@example.org")
     reviews = sell_review_package(author, COURSE, "Homework review", {"RUB": "1990"})
-    for buyer in market.buyers:
-        market.wait_until_paid(market.order(buyer, reviews))
-    for buyer in market.buyers[:2]:
+    for buyer in purchases.buyers:
+        purchases.wait_until_paid(purchases.order(buyer, reviews))
+    for buyer in purchases.buyers[:2]:
         buyer.send("/homework", "/homework/", address="https://github.com/ann/loops", comment="Is my loop right?")
     world.visitor(student["email"]).send(
         f"/help/ask?course={COURSE}", "/help/ask", text="When does the next module open?"
     )
 
 
-def bot_messages(world, stepik_id):
-    """The owner's /admin: its text, and the URLs of its buttons."""
+def owners_bot_menu(world, stepik_id):
+    """The bot's answer to the owner's /admin command: its text, and the URLs of its buttons."""
     link_account(world, stepik_id, world.sql("select id from accounts.users where email = 'author@example.org'")[0][0])
     enable_staff_commands(world)
     phone = Phone(world, stepik_id + OFFSET)
@@ -126,20 +132,22 @@ def bot_messages(world, stepik_id):
     return {"text": menu["text"], "links": [value for _, kind, value in phone.buttons(menu) if kind == "url"]}
 
 
-def assert_done(world):
-    for what, count, query in (
-        ("letters", 2, "select count(*) from telegram.broadcasts"),
+def assert_tasks_took_effect(world):
+    for description, count, query in (
+        ("broadcasts", 2, "select count(*) from telegram.broadcasts"),
         (
-            "lessons opened by hand",
+            "lessons unlocked manually",
             1,
             "select count(*) from access.v_grants where cause = 'manual' and state = 'confirmed'",
         ),
-        ("pieces of homework done", 2, "select count(*) from fulfilment.tasks where state = 'done'"),
+        ("reviewed submissions", 2, "select count(*) from fulfilment.tasks where state = 'done'"),
         ("refunds", 1, "select count(*) from billing.refunds where state = 'returned' and amount = 199000"),
         ("invitations to the team", 1, "select count(*) from accounts.team_invitations"),
         ("answers", 1, "select count(*) from accounts.question_messages where is_answer"),
     ):
-        eventually(30, f"there are {count} {what}", lambda query=query, count=count: world.sql(query)[0][0] == count)
+        eventually(
+            30, f"there are {count} {description}", lambda query=query, count=count: world.sql(query)[0][0] == count
+        )
 
 
 def test_team_works_through_a_morning_from_today(world):
@@ -164,27 +172,27 @@ def test_team_works_through_a_morning_from_today(world):
         for lesson in lessons[: 1 + ordinal % 3]:
             world.pass_lesson(student["user"], lesson)
         world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
-    buy_and_ask(world, students[0])
+    add_orders_homework_and_question(world, students[0])
     add_team(world)
     world.visitor("author@example.org").send(f"/admin/courses/{COURSE}", f"/admin/courses/{COURSE}/setup-checklist")
-    eventually(60, "the passed lessons are open", lambda: world.grants() == 2 * PASSING)
-    world.stop("web-gateway")  # it looks for who is stuck at its start, and then only once a minute
+    eventually(60, "the passed lessons are open", lambda: world.grants() == 2 * PASSING)  # two each, on average
+    world.stop("web-gateway")  # it looks for stuck students at its start, and then only once a minute
     world.start("web-gateway", **gateway)
     eventually(
         30,
-        "who is stuck or away is known",
+        "the stuck and the inactive students are found",
         lambda: world.sql("select count(*) from accounts.at_risk_students")[0][0] == STUCK + AWAY,
     )
 
-    asked = {
-        "bot": bot_messages(world, students[-1]["user"]),
+    scenario = {
+        "bot": owners_bot_menu(world, students[-1]["user"]),
         "links": {
             name: world.gateway("POST", "/v1/sign-in-links", {"user": f"{name}@example.org"})["path"]
             for name in ("author", "curator", "checker")
         },
     }
-    print(run_node("staff_daily_routine.mjs", world.gateway_url, SCREENSHOTS, asked))
-    assert_done(world)
+    print(run_node("staff_daily_routine.mjs", world.gateway_url, SCREENSHOTS, scenario))
+    assert_tasks_took_effect(world)
 
     world.stop("monitor")
     assert "A service is not responding" in world.visitor("author@example.org").get(

@@ -151,16 +151,16 @@ def planted(school):
 
 
 def test_no_staff_route_names_a_stranger(school, planted):
-    world, (author, show, her) = school.world, planted
-    urls = [url for url in strangers.urls_about(school, her, show) if author.read(url)[0] != 404]
+    world, (author, show, stranger) = school.world, planted
+    urls = [url for url in strangers.urls_about(school, stranger, show) if author.read(url)[0] != 404]
     for url in (f"/admin{show['path']}/people", *school.unlinked_paths, "/admin"):
         author.follow(url)
-    rules, message = f"/admin/courses/{COURSE}/rules", {"course_id": COURSE, "user_id": her.id, "text": "{{name}}"}
+    rules, message = f"/admin/courses/{COURSE}/rules", {"course_id": COURSE, "user_id": stranger.id, "text": "{{name}}"}
     author.bodies["rule"] = author.visitor.send(rules, rules, place="course", rule="always", step="look")
     author.bodies["message"] = str(call(world.gateway_url, "POST", "/v1/broadcast-previews", message, author.key))
     author.bodies["notifications"] = str(Phone(world, school.people["author"]["telegram"]).messages())
     for url in ("rule", "/admin/grants", "/v1/grants", "/admin/sales/orders", f"/v1/shows/{show['show_id']}/attendees"):
-        assert her.email in author.bodies[url], f"{url} has no row of her"
+        assert stranger.email in author.bodies[url], f"{url} has no row of the stranger"
 
     # Members add guests on behalf of the first author, who knows this namesake. The team does not.
     host = strangers.StaffReader(world, school.people["author"]["email"])
@@ -177,21 +177,21 @@ def test_no_staff_route_names_a_stranger(school, planted):
         for url in urls:
             member.read(url)
     leaks = [
-        f"{who}: {url}"
-        for who, reader in readers.items()
+        f"{reader_name}: {url}"
+        for reader_name, reader in readers.items()
         for url, body in reader.bodies.items()
-        if strangers.PRIVATE.search(body) or (re.search("q=(Quillf|067)", url) and her.email in body)
+        if strangers.PRIVATE.search(body) or (re.search("q=(Quillf|067)", url) and stranger.email in body)
     ]
     assert not leaks, "\n".join(leaks)
 
 
 def test_export_has_the_people_of_its_list_or_is_refused(school, planted):
-    author, show, her = planted
+    author, show, stranger = planted
     box_office.buy(school, box_office.add_person(school), show)
     seller = school.world.gateway("GET", "/v1/sellers")["sellers"][0]["seller_id"]
     event, segment = f"/admin{show['path']}", f"?course={COURSE}&show=enrolled"
     attendees = f"/students/csv?audience=registered:{show['show_id']}"
-    ((imported,),) = school.world.sql("select import_id from accounts.import_rows where email = %s", her.email)
+    ((imported,),) = school.world.sql("select import_id from accounts.import_rows where email = %s", stranger.email)
     lists = {
         f"/admin{attendees}": f"{event}/people",
         f"/v1{attendees}": f"{event}/people",
@@ -212,8 +212,8 @@ def test_export_has_the_people_of_its_list_or_is_refused(school, planted):
 
     table = author.read(f"/admin{attendees}")[1]
     assert emails(table) == emails(author.read(f"{event}/people")[1]) and "Typed Name" in table
-    assert her.email in author.read("/admin" + attendees.replace("/csv", ""))[1]
-    members = [strangers.add_reader(school, one) for one in ("{students,exports}", "{sales,exports}")]
+    assert stranger.email in author.read("/admin" + attendees.replace("/csv", ""))[1]
+    members = [strangers.add_reader(school, permissions) for permissions in ("{students,exports}", "{sales,exports}")]
     for url, page in lists.items():
         status, whole = author.read(url)
         assert status == 200, url

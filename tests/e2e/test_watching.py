@@ -27,9 +27,9 @@ def school(world):
 
 def watch(school, engine, **options):
     links = [school.world.gateway("POST", "/v1/sign-in-links", {"user": school.email})["path"] for _ in range(2)]
-    seen = json.loads(run_node("watching.mjs", engine, SCREENSHOTS, school.facts(links=links, **options)))
-    print(engine, seen)
-    return seen
+    capabilities = json.loads(run_node("watching.mjs", engine, SCREENSHOTS, school.facts(links=links, **options)))
+    print(engine, capabilities)
+    return capabilities
 
 
 @pytest.mark.parametrize(
@@ -42,11 +42,11 @@ def watch(school, engine, **options):
 )
 def test_a_passed_lesson_plays_in_full_screen_and_resumes_on_another_device(world, school, engine):
     world.control("PUT", "/settings", {"player_cookie": "counts_devices"})
-    seen = watch(school, engine)
-    needs_press = seen.pop("needsPress")
-    assert {name for name, is_allowed in seen.items() if is_allowed} >= PERMISSIONS[
+    capabilities = watch(school, engine)
+    needs_press = capabilities.pop("needsPress")
+    assert {name for name, is_allowed in capabilities.items() if is_allowed} >= PERMISSIONS[
         engine
-    ] and False not in seen.values()
+    ] and False not in capabilities.values()
     assert not needs_press or engine != "chromium", "the tap on Watch was not enough"
     assert world.sql("select status from catalog.player_statuses") == [("reporting",)]
 

@@ -1,4 +1,4 @@
-// People who visit the school of tests/e2e/rewards in Russian, on the site or in the Mini App.
+// Opens browser pages in Russian, on the site or in the Mini App, for the scripts that `School.browse` runs.
 import assert from 'node:assert/strict';
 import { assertAccessibleOn } from './axe.mjs';
 import { launch, screens } from './browser.mjs';

@@ -281,7 +281,8 @@ std::vector<shown_video> gateway::read_pages(const model& school)
             const auto& video = courses::playing_video(trail, part);
             out.push_back({account, user, lesson_with_id(trail.lesson.id), number, video,
                 courses::subscription_of(trail, part).value(), std::string(code.expose()),
-                (!school.is_settled() || school.dead_course) && web::code_awaits_call(tx, user, video)});
+                (!school.is_settled() || school.dead_course) &&
+                    web::is_code_activation_pending(tx, user, video)});
         }
     };
     session_.transact([&](db::transaction& tx) {

@@ -82,11 +82,11 @@ def try_link(world, link):
 
 def test_entering_a_phone_number_does_not_take_over_an_account(world, api, mail):
     mailbox = mail.handler
-    trap = api("POST", "/v1/users", {"email": "mine@bob.example", "phone": "+79061234567"})[1]
-    kept = request_sign_in_link(world, mailbox)
+    trap_account = api("POST", "/v1/users", {"email": "mine@bob.example", "phone": "+79061234567"})[1]
+    early_link = request_sign_in_link(world, mailbox)
     assert "has not been verified" not in Visitor(world.gateway_url).get(
-        kept
-    ), "before its owner comes, an email does not open the account: the rest would prove nothing"
+        early_link
+    ), "the link must work until Vera takes the account, or the rest of the test proves nothing"
     vera = world.control(
         "POST", "/telegram/users", {"first_name": "Vera", "phone": "79061234567", "language_code": "en"}
     )["user"]
@@ -96,7 +96,7 @@ def test_entering_a_phone_number_does_not_take_over_an_account(world, api, mail)
     phone = Phone(world, vera)
     question = phone.wait_for_message(
         "Is this your account?", "mine@bob", "bob@example"
-    )  # whose it is, and who made it
+    )  # the account's address, and its creator's
     assert not world.sql(
         "select 1 from accounts.users where telegram_id = %s", vera
     ), "the bot has linked Vera before she confirmed"
@@ -104,25 +104,31 @@ def test_entering_a_phone_number_does_not_take_over_an_account(world, api, mail)
     eventually(
         60,
         "Vera has the account",
-        lambda: world.sql("select 1 from accounts.users where id = %s and telegram_id = %s", trap["id"], vera),
+        lambda: world.sql("select 1 from accounts.users where id = %s and telegram_id = %s", trap_account["id"], vera),
     )
 
-    for link in (kept, request_sign_in_link(world, mailbox)):
+    for link in (early_link, request_sign_in_link(world, mailbox)):
         try_link(world, link)
         assert not world.sql(
-            "select 1 from accounts.sessions where user_id = %s", trap["id"]
+            "select 1 from accounts.sessions where user_id = %s", trap_account["id"]
         ), f"Bob is in Vera's account by {urllib.parse.urlsplit(link).path}"
 
 
-def response_shape(response, *own):
-    """A response in which times and the fields `own`, which differ between any two people, only say whether they
-    have a value."""
+def response_shape(response, *personal_fields):
+    """A response in which times and `personal_fields`, which differ between any two people, only say whether
+    they have a value."""
     if isinstance(response, dict):
         return {
-            name: bool(value) if name in own or name.endswith("_at") else response_shape(value, *own)
+            name: bool(value)
+            if name in personal_fields or name.endswith("_at")
+            else response_shape(value, *personal_fields)
             for name, value in response.items()
         }
-    return [response_shape(part, *own) for part in response] if isinstance(response, (list, tuple)) else response
+    return (
+        [response_shape(part, *personal_fields) for part in response]
+        if isinstance(response, (list, tuple))
+        else response
+    )
 
 
 @pytest.fixture(scope="module")
@@ -140,16 +146,18 @@ def student(world):
 
 @pytest.mark.usefixtures("student")
 def test_an_import_does_not_reveal_phone_numbers(api):
-    table = "email,phone\n" + "".join(f"x{i}@a.io,+{380501230000 + i}\n" for i in range(9900))
-    i = api("POST", "/v1/imports", {"table": table})[1]["import_id"]
+    table = "email,phone\n" + "".join(f"x{import_id}@a.io,+{380501230000 + import_id}\n" for import_id in range(9900))
+    import_id = api("POST", "/v1/imports", {"table": table})[1]["import_id"]
     rows, cursor = [], ""
     while cursor is not None:
-        page = api("GET", f"/v1/imports/{i}/rows?limit=500" + (cursor and f"&cursor={urllib.parse.quote(cursor)}"))[1]
+        page = api(
+            "GET", f"/v1/imports/{import_id}/rows?limit=500" + (cursor and f"&cursor={urllib.parse.quote(cursor)}")
+        )[1]
         rows, cursor = rows + page["rows"], page["next_cursor"]
-    kinds = {repr(response_shape(row, "line", "email")) for row in rows}
+    shapes = {repr(response_shape(row, "line", "email")) for row in rows}
     assert (
-        len(rows) == 9900 and len(kinds) == 1
-    ), f"{len(rows)} rows, and one distinguishes Ann's number from the others: {kinds}"
+        len(rows) == 9900 and len(shapes) == 1
+    ), f"{len(rows)} rows, and one distinguishes Ann's number from the others: {shapes}"
 
 
 def test_a_dry_run_does_not_reveal_accounts(api, student):
@@ -170,12 +178,12 @@ def test_a_dry_run_does_not_reveal_accounts(api, student):
 
 def test_an_import_does_not_reveal_addresses_or_stepik_ids(api, student):
     ann, _ = student
-    i = api(
+    import_id = api(
         "POST",
         "/v1/imports",
         {"table": f"email,stepik_user_id\nann@example.org,\nzoe@example.org,\ny@a.io,{ann}\nz@a.io,{ann + 1000}\n"},
     )[1]["import_id"]
-    rows = [response_shape(row, "line", "email") for row in api("GET", f"/v1/imports/{i}/rows")[1]["rows"]]
+    rows = [response_shape(row, "line", "email") for row in api("GET", f"/v1/imports/{import_id}/rows")[1]["rows"]]
     assert rows[0] == rows[1] and rows[2] == rows[3], f"an import reveals Ann's email or Stepik ID: {rows}"
 
 
@@ -192,9 +200,9 @@ def test_invitations_and_broadcasts_do_not_reveal_accounts(api, student):
     for path in ("/v1/broadcast-previews", "/v1/broadcasts"):
         responses = [
             response_shape(
-                api("POST", path, {"course_id": OTHER_AUTHORS_COURSE, "user_id": who, "text": "Hi"}), "request_id"
+                api("POST", path, {"course_id": OTHER_AUTHORS_COURSE, "user_id": user_id, "text": "Hi"}), "request_id"
             )
-            for who in (anns_id, "01900000-0000-7000-8000-000000000000")
+            for user_id in (anns_id, "01900000-0000-7000-8000-000000000000")
         ]
         assert (
             responses[0] == responses[1] and responses[0][0] == 404

@@ -105,6 +105,7 @@ def assert_verification_finds_inconsistent_rows():
     states = sql(
         "select kind, problem = '', succeeded_at is not null from accounts.backups where kind <> 'archive' order by kind"
     )
+    # kind|has no problem|has ever succeeded. "proof" is the test restore.
     assert states.split() == ["backup|t|t", "proof|f|t"]
 
 
@@ -125,10 +126,10 @@ def test_restore_repeats_the_cancellation_of_a_subscription(installation):
     )
     wait(1)  # the script compares whole seconds, and refuses a moment in the future
     installation.restore(moment)
-    lost = "select state, pending_cancel_reason, pending_cancel_period from billing.subscriptions"
-    assert sql(lost) == "active||0"
+    cancellation = "select state, pending_cancel_reason, pending_cancel_period from billing.subscriptions"
+    assert sql(cancellation) == "active||0"
     assert "Subscriptions that stay cancelled: 1" in run(BACKUP, "cancellations")
-    assert sql(lost) == "active|buyer|2"
+    assert sql(cancellation) == "active|buyer|2"
     assert run(BACKUP, "cancellations") == ""
 
 
@@ -153,7 +154,9 @@ def test_damaged_database_is_detected_and_restored_to_any_moment(installation):
     installation.restore(before_clara)
     assert list_users() == ["anna", "boris"]
     assert settings.read_text().strip() == "SECRET_KEY=of-this-installation"
-    assert attempt("grep", "-rla", "of-this-installation", installation.repository).returncode == 1, "not encrypted"
+    assert (
+        attempt("grep", "-rla", "of-this-installation", installation.repository).returncode == 1
+    ), "the key is not encrypted"
     add_person("dmitry")
     after_dmitry = sql("select now()")
     add_person("emil")

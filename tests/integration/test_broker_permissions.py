@@ -61,7 +61,7 @@ def world():
         definitions = json.loads(world.ctl("definitions", env=urls).stdout)
         for part in "vhosts", "users", "permissions":
             del definitions[part][0]  # Other tests share the virtual host and the administrator.
-        world.permissions = {one["user"]: one for one in definitions["permissions"]}
+        world.permissions = {entry["user"]: entry for entry in definitions["permissions"]}
         eval_on_broker(f"ok = rabbit_definitions:import_raw(<<{json.dumps(json.dumps(definitions))}>>).")
         yield world
     for user in world.permissions:

@@ -19,6 +19,7 @@ def test_the_canary_passes_and_names_a_broken_provider(world):
     world.start("monitor", CANARY_STUDENT=email, CANARY_SECONDS="1", CANARY_VIDEO_SECONDS="1")
 
     def failing_steps():
+        """The components that monitor reports as broken, or None before its first report."""
         text = call(f"http://127.0.0.1:{world.admin_ports['monitor']}", "GET", "/metrics")[1]
         reported = {
             line.split('component="')[1].split('"')[0]: line.endswith(" 1")
@@ -28,19 +29,21 @@ def test_the_canary_passes_and_names_a_broken_provider(world):
         return None if not reported else [component for component, is_broken in reported.items() if is_broken]
 
     def canary_succeeds():
-        good = world.metric("monitor", "coursegate_canary_last_success_timestamp_seconds")
-        return failing_steps() == [] and good > started_at
+        last_success_at = world.metric("monitor", "coursegate_canary_last_success_timestamp_seconds")
+        return failing_steps() == [] and last_success_at > started_at
 
     started_at = time.time()
-    eventually(60, "the canary comes through", canary_succeeds)
+    eventually(60, "the canary succeeds", canary_succeeds)
     assert world.sql("select count(*) from monitor.canary_runs where closed_at is not null")[0][
         0
     ], "no video opened and closed again"
     assert "does not recognize the canary" not in world.log(
         "monitor"
     ), "web-gateway does not let monitor speak for the canary"
-    news = world.sql("select event->>'type' from accounts.v_event_log where event->>'type' ~ '^(grant_|lesson_passed)'")
-    assert not news, f"others hear of the canary: {news}"
+    events = world.sql(
+        "select event->>'type' from accounts.v_event_log where event->>'type' ~ '^(grant_|lesson_passed)'"
+    )
+    assert not events, f"the event log has the canary's events: {events}"
 
     started_at = time.time()
     world.control("POST", "/faults", {"target": "boomstream", "kind": "status_500", "share": 1})
@@ -48,5 +51,5 @@ def test_the_canary_passes_and_names_a_broken_provider(world):
     print(f"boomstream was named after {time.time() - started_at:.1f} s")
     world.control("DELETE", "/faults")
     started_at = time.time()
-    eventually(120, "the canary comes through again", canary_succeeds)
+    eventually(120, "the canary succeeds again", canary_succeeds)
     world.assert_no_crashes()

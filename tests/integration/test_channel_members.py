@@ -41,20 +41,20 @@ def add_buyer(club, number):
 def measure_sync_latency(club, phones, action, is_inside, kills=4):
     """Performs the action for 20 people a second while the instances are killed. Returns the seconds until Telegram
     showed each change."""
-    started_at, elapsed, over = {}, {}, threading.Event()
+    started_at, elapsed, is_over = {}, {}, threading.Event()
 
     def kill():
         for turn in range(kills):
-            if not over.wait(2.5):
+            if not is_over.wait(2.5):
                 club.world.kill_and_restart(INSTANCES[turn % 2])
 
     def poll():
         inside = tg.members_of(club.school, club.chat)
         elapsed.update(
             {
-                who: time.monotonic() - at
-                for who, at in started_at.items()
-                if who not in elapsed and (who in inside) == is_inside
+                telegram_id: time.monotonic() - at
+                for telegram_id, at in started_at.items()
+                if telegram_id not in elapsed and (telegram_id in inside) == is_inside
             }
         )
         return len(elapsed) == len(phones)
@@ -69,7 +69,7 @@ def measure_sync_latency(club, phones, action, is_inside, kills=4):
                 wait(0.25)
         eventually(600, "Telegram shows every change", poll, 0.2)
     finally:
-        over.set()
+        is_over.set()
         killer.result(60)
     return sorted(elapsed.values())
 
@@ -85,38 +85,38 @@ def test_members_match_entitlements_despite_kills():
         for seed, (method, fault) in enumerate((method, fault) for method in METHODS for fault in FAULTS):
             world.control("POST", "/faults", {"target": "telegram", "path": f"/{method}", "seed": seed, **fault})
 
-        stay, lose = phones[: PEOPLE // 3], phones[PEOPLE // 3 :]
-        baseline, admitted = measure_sync_latency(club, stay, club.ask, True, kills=0), measure_sync_latency(
-            club, lose, club.ask, True
-        )
+        staying, leaving = phones[: PEOPLE // 3], phones[PEOPLE // 3 :]
+        baseline, admitted = measure_sync_latency(
+            club, staying, club.ask, is_inside=True, kills=0
+        ), measure_sync_latency(club, leaving, club.ask, is_inside=True)
         removed = measure_sync_latency(
             club,
-            lose,
+            leaving,
             lambda phone: club.expire_orders([phone.order]) if phone.id % 2 else club.revoke_order(phone.order),
-            False,
+            is_inside=False,
         )
         eventually(
             600,
             "the bot has nothing left to do",
             lambda: not world.sql("select from telegram.channel_members where due_at is not null or is_being_removed")
-            and all(any("were removed" in m["text"] for m in phone.messages()) for phone in lose),
+            and all(any("were removed" in m["text"] for m in phone.messages()) for phone in leaving),
             0.5,
         )
         hits = sum(f["hits"] for f in world.control("DELETE", "/faults")["removed"] if f["kind"] != "latency")
-        for what, seconds in (
-            ("let in without kills", baseline),
-            ("let in under kills", admitted),
-            ("taken out", removed),
+        for label, seconds in (
+            ("admitted without kills", baseline),
+            ("admitted under kills", admitted),
+            ("removed", removed),
         ):
             print(
-                f"{len(seconds)} {what}: median {statistics.median(seconds):.1f} s,"
+                f"{len(seconds)} {label}: median {statistics.median(seconds):.1f} s,"
                 f" p95 {seconds[len(seconds) * 95 // 100]:.1f} s, most {seconds[-1]:.1f} s"
             )
         print(f"{hits} calls were lost or refused")
 
         assert tg.members_of(school, club.chat) == owner | {
-            phone.id for phone in stay
-        } and not tg.pending_join_requests(school, club.chat), "the members differ from the rights"
+            phone.id for phone in staying
+        } and not tg.pending_join_requests(school, club.chat), "the members differ from the entitlements"
         banned = [m for m in tg.chat_of(school, club.chat)["members"] if m["status"] == "kicked"]
         assert not banned, f"{len(banned)} bans are left"
         # The ledger repeats a notification whose response a kill has cut off, so the notifications are counted there.
@@ -124,8 +124,8 @@ def test_members_match_entitlements_despite_kills():
             "select count(*), count(distinct user_id) from telegram.notification_requests where deduplication_key like 'channel/%'"
         )
         assert (
-            rows == [(len(lose), len(lose))] and hits
-        ), f"{len(lose)} people were removed; notifications and their recipients: {rows}"
+            rows == [(len(leaving), len(leaving))] and hits
+        ), f"{len(leaving)} people were removed; notifications and their recipients: {rows}"
         if not is_sanitized("telegram-bot"):
             assert (
                 statistics.median(baseline) <= 5 and max(baseline + admitted) <= 30 and removed[-1] <= 60

@@ -1,6 +1,6 @@
 """500 passes and 100 purchases on tests/cluster's three machines, while the machine of the primary and of each
 replica loses its power, the network between primary and replica is cut, and the leader of the sweep freezes.
-Whatever it is, a lesson that is passed then unlocks within 30 s automatically, and in the end nothing is lost and
+A lesson that is passed during any of these failures unlocks within 30 s, and in the end nothing is lost and
 nothing was done twice.
 
 CLUSTER_FAULTS selects some of "power cable sweep". The other tests keep the same limit through lasting partitions and
@@ -99,19 +99,19 @@ class FailureScenario:
             )
         )
 
-    def inject_failure(self, what, make, repair):
-        make()
+    def inject_failure(self, description, cause, repair):
+        cause()
         started_at = time.monotonic()
         passed = self.spare.pop()
         self.world.pass_lesson(*passed)
-        eventually(LIMIT, f"a lesson that is passed after {what} is open", lambda: passed in self.open_lessons())
+        eventually(LIMIT, f"a lesson that is passed after {description} is open", lambda: passed in self.open_lessons())
         elapsed = time.monotonic() - started_at
         self.slowest = max(self.slowest, elapsed)
-        print(f"{what}: works again after {elapsed:.0f} s", flush=True)
+        print(f"{description}: works again after {elapsed:.0f} s", flush=True)
         repair()
         control_servers("wait")
 
-    def keep_passing(self, what, seconds):
+    def keep_passing(self, description, seconds):
         """Passes lessons for that long, and requires each to unlock within LIMIT. Returns when all have."""
         next_pass = time.monotonic()
         end, passed_at, waits = next_pass + seconds, {}, []
@@ -125,13 +125,13 @@ class FailureScenario:
                 for pair in self.open_lessons() & passed_at.keys():
                     waits.append(time.monotonic() - passed_at.pop(pair))
             longest = max(waits + [time.monotonic() - at for at in passed_at.values()], default=0)
-            assert longest <= LIMIT, f"{what}: {len(waits)} lessons unlocked, and these wait: {list(passed_at)}"
+            assert longest <= LIMIT, f"{description}: {len(waits)} lessons unlocked, and these wait: {list(passed_at)}"
             wait(0.5)
-        print(f"{what}: {len(waits)} lessons unlocked, the slowest after {max(waits):.0f} s", flush=True)
+        print(f"{description}: {len(waits)} lessons unlocked, the slowest after {max(waits):.0f} s", flush=True)
 
-    def recover(self, what):
+    def recover(self, description):
         """Lessons keep unlocking while the cluster repairs itself, and then every broker takes clients again."""
-        self.keep_passing(what, LIMIT)
+        self.keep_passing(description, LIMIT)
         control_servers("wait")
         eventually(LIMIT, "all brokers accept clients", lambda: serving_brokers() == set(MACHINES), every=1)
 
@@ -148,13 +148,13 @@ class FailureScenario:
         assert self.fetch_rows("select inet_server_addr()") == primary, "the primary changed when the partition healed"
 
     def reboot(self, role, machine):
-        """The machine is back before the others have missed it."""
+        """The machine is back before the others have detected its loss."""
         run_servers_command("power-off", machine)
         run_servers_command("power-on", machine)
         self.recover(f"the machine of {role} reboots")
 
     def replica(self, sync_state):
-        """The number of its machine."""
+        """The machine of the replica in that state: the last digit of the replica's name."""
         return self.fetch_rows("select application_name from pg_stat_replication where sync_state = %s", sync_state)[0][
             0
         ][-1]
@@ -165,7 +165,7 @@ class FailureScenario:
             # election.
             eventually(
                 60,
-                "the brokers miss one of them",
+                "the brokers detect the lost machine",
                 lambda: run_servers_command("eval", "length(nodes(visible)).") == "{ok, 1}",
                 every=1,
             )
@@ -176,6 +176,7 @@ class FailureScenario:
             f"the machine of {role} has lost its power", lambda: run_servers_command("power-off", machine), power_on
         )
 
+    # power, cable and sweep are the values of CLUSTER_FAULTS.
     def power(self):
         self.power_off("the primary", run_servers_command("primary"))
         started = self.fetch_rows("select pg_postmaster_start_time()")
@@ -188,7 +189,7 @@ class FailureScenario:
     def cable(self):
         pair = run_servers_command("primary"), self.replica("sync")
         self.inject_failure(
-            f"machines {pair[0]} and {pair[1]} hear no more of each other",
+            f"machines {pair[0]} and {pair[1]} cannot reach each other",
             lambda: run_servers_command("cut", *pair),
             lambda: run_servers_command("heal", *pair),
         )
@@ -221,18 +222,18 @@ def run_scenario(world):
         world.start(daemon, f"{daemon}-2")
     pairs = prepare(world, PASSES)
     market = PurchaseScenario(world, BUYERS, PRODUCTS)
-    storm = FailureScenario(world, pairs[-10:])
+    failures = FailureScenario(world, pairs[-10:])
     passing = start_passing_lessons(world, pairs[:-10], SECONDS)
     buying = in_background(make_purchases, market)
     try:
         for part in os.environ.get("CLUSTER_FAULTS", "power cable sweep").split():
-            getattr(storm, part)()
+            getattr(failures, part)()
     finally:
         passing.join(SECONDS + 300)
         concurrent.futures.wait([buying], SECONDS + 300)
     assert not passing.is_alive(), "the students have not finished"
     buying.result(0)
-    for student, lesson in storm.spare:
+    for student, lesson in failures.spare:
         world.pass_lesson(student, lesson)
 
     def all_paid():
@@ -244,7 +245,7 @@ def run_scenario(world):
     world.assert_settled(expected=PASSES, subscriptions=PASSES, pairs=pairs)
     print(
         f"{PASSES} passes, {len(market.orders)} purchases, nothing lost, nothing twice;"
-        f" worked again after {storm.slowest:.0f} s at most"
+        f" worked again after {failures.slowest:.0f} s at most"
     )
 
 

@@ -75,7 +75,7 @@ def wait_healthy(*containers):
 
 
 def cpu_seconds(containers):
-    """What the engine and these containers have used, with the processes that have ended in them."""
+    """The processor time of the engine and these containers, including their child processes that have ended."""
     pids = attempt("pgrep", "dockerd|containerd").stdout.split()
     for container in containers:
         pids += run("docker", "top", container, "-o", "pid").split()[1:]
@@ -83,11 +83,11 @@ def cpu_seconds(containers):
     for pid in pids:
         with contextlib.suppress(OSError):
             fields = pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(") ", 1)[1].split()
-            ticks += sum(map(int, fields[11:15]))
+            ticks += sum(map(int, fields[11:15]))  # utime, stime, cutime and cstime
     return ticks / os.sysconf("SC_CLK_TCK")
 
 
-def own_lesson_is_live(project):
+def is_demo_stream_live(project):
     show = run("docker", "logs", *project.containers("demo-stream")).splitlines()[-1:]
     status, stream = call(project.url("GATEWAY"), "GET", f"/v1/streams/{''.join(show)}", token=TOKEN)
     return status == 200 and stream.get("state") == "live"
@@ -116,7 +116,7 @@ def project(core):
     core.compose("build", timeout=30 * 60)
     core.compose("up", "-d", "--scale", "stepik-sync=3", "--scale", "edge=2")
     core.wait_for_videos(since=0)
-    eventually(180, "the demo's own lesson is live", lambda: own_lesson_is_live(core), every=1)
+    eventually(180, "the demo's own lesson is live", lambda: is_demo_stream_live(core), every=1)
     core.compose("stop", "demo-stream")  # a system that streams is not idle
     return core
 

@@ -1,4 +1,4 @@
-"""With production's limits, no trouble and no bulk work of the sample course delays a student of the second course."""
+"""With production's limits, neither faults nor bulk work of the sample course delay a student of the second one."""
 import base64
 import contextlib
 import json
@@ -68,7 +68,7 @@ def await_call(world, path, before):
     eventually(60, f"a call of {path}", lambda: world.calls("stepik", path) > before)
 
 
-# Each case begins its trouble, yields for the click, and then checks what became of its own course.
+# Each case disturbs the sample course, yields while the student opens the link, and may then check the sample course.
 def rate_limit(world):
     hits = add_fault(world, kind="status_429", retry_after=60)
     request_reads(world, 1)
@@ -156,7 +156,7 @@ def wrong_secret(world):
     yield
 
 
-# The last three leave their trouble behind.
+# The effects of the last three cannot be undone, so they come last.
 CASES = [
     rate_limit,
     hanging_calls,

@@ -20,19 +20,19 @@ class CertificateCrashRun(CrashRun):
             eventually(300, "the last certificate is announced", self.settled)
             expect(
                 world.sql("select count(*), count(distinct certificate_id) from rewards.certificate_versions")[0],
-                (self.passed,) * 2,
+                (self.operation_count,) * 2,
                 "versions",
             )
             expect(
                 (self.graduation.count_events("certificate_issued")[0], self.notification_count()),
-                (self.passed,) * 2,
+                (self.operation_count,) * 2,
                 "events and notifications",
             )
             world.assert_no_dead_letters()
         return tried
 
     def start(self, daemon, at):
-        # Time passes: the claim of a dead relay on its rows runs out.
+        # Expires the killed daemon's claims on its outbox, so that the test does not wait for them.
         self.world.sql("update rewards.outbox set claimed_until = now() where claimed_until is not null")
         self.student = self.graduation.enrol(1)[0]
         return super().start(daemon, at)
@@ -48,8 +48,8 @@ class CertificateCrashRun(CrashRun):
 
     def settled(self):
         return (
-            self.graduation.count_events("certificate_issued")[1] == self.passed
-            and self.notification_count() >= self.passed
+            self.graduation.count_events("certificate_issued")[1] == self.operation_count
+            and self.notification_count() >= self.operation_count
             and not self.world.sql("select 1 from rewards.outbox union all select 1 from rewards.issuance_queue")
         )
 

@@ -1,6 +1,6 @@
 """Every crash point of one gift, before and after each socket call of rewards and of telegram-bot: the author's
-approval, the intent, the call, the response, the transaction. Where nothing was paid the author gives the gift
-again. CRASH_STRIDE=10 takes every tenth."""
+approval, the recorded purchase, the call to Telegram, its response, and the Stars transaction. Where nothing was paid
+the author gives the gift again. CRASH_STRIDE=10 takes every tenth."""
 import contextlib
 import http.client
 
@@ -23,8 +23,8 @@ class GiftCrashRun(CrashRun):
         return tried
 
     def start(self, daemon, at):
-        """A call that the dead bot had begun counts as unpaid after 15 minutes without a transaction: that time has
-        passed."""
+        """A gift call that the killed bot left open counts as unpaid once 15 minutes have brought no Stars transaction.
+        This backdates such calls, so that the test does not wait."""
         if daemon == "telegram-bot":
             self.world.sql(
                 "update telegram.gift_calls set requested_at = requested_at - interval '16 min' where state in ('requested',"
@@ -36,10 +36,11 @@ class GiftCrashRun(CrashRun):
         self.gift_scenario.add_graduates(1)
 
     def settled(self):
-        """The author retries until a purchase is in progress; rewards may be down."""
+        """Whether every graduate's gift is paid. Each operation adds one graduate; while some graduate has no purchase
+        that is open or done, this also gives the gift as the author. That may fail, because rewards may be down."""
         if (
             self.gift_scenario.count("rewards.gift_purchases", "state in ('requested', 'unknown', 'done')")
-            < self.passed
+            < self.operation_count
         ):
             with contextlib.suppress(Failed, OSError, http.client.HTTPException):
                 self.gift_scenario.give()

@@ -15,13 +15,13 @@ pytestmark = [pytest.mark.timeout(75 * 60), pytest.mark.modules("publisher")]
 
 
 class PostCrashRun(CrashRun):
-    product = dying = None
+    product = crashing_daemon = None
 
     def run(self, shares):
         self.world.extra_env = {"TELEGRAM_CHAT_MESSAGES_PER_SECOND": "0", "TELEGRAM_GROUP_MESSAGES_PER_MINUTE": "0"}
         with self.world as world:
             self.school = school = posting_school(world)
-            set_limits(school, 0, 0)
+            set_limits(school, per_second=0, per_minute=0)
             seller(school)
             owner = new_telegram_user(school)
             owner.send("/start")
@@ -39,7 +39,7 @@ class PostCrashRun(CrashRun):
         return tried
 
     def start(self, daemon, at):
-        # Time passes: what the dead daemon has claimed is free again.
+        # Expires the killed daemon's claims, so that the test does not wait for them.
         self.world.sql(
             f"update {'posts' if daemon == 'publisher' else 'telegram'}.outbox set claimed_until = now()"
             " where claimed_until is not null"
@@ -48,12 +48,12 @@ class PostCrashRun(CrashRun):
             self.world.sql(
                 "update telegram.channel_posts set due_at = now() + interval '1 second' where method is not null"
             )
-        self.dying = daemon
+        self.crashing_daemon = daemon
         return super().start(daemon, at)
 
     def start_operation(self):
-        # Each followed product makes the comparison of facts rarer, and each second of waiting adds idle calls to
-        # the points.
+        # Stops the automatic updates of posts that have the new price. With more such products, publisher would check
+        # each less often, and the idle calls during that wait would count as crash points.
         self.world.sql(
             "update posts.placements set auto_update_until = null where latest_subject_facts #>> '{prices,RUB}' = '70000'"
         )
@@ -61,7 +61,7 @@ class PostCrashRun(CrashRun):
             put_product(self.school, self.product, "700")
         self.product = put_product(self.school)
         self.post = schedule_posts(self.school, self.product, [self.channel])
-        if self.dying == "telegram-bot":
+        if self.crashing_daemon == "telegram-bot":
             self.world.kill_and_restart("publisher")  # its first tick comes at once
 
     def settled(self):

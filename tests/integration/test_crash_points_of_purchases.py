@@ -1,6 +1,6 @@
 """Every crash point of a purchase and its refund, before and after each socket call of billing: the buyer's form,
-the provider, its webhook, the seller's refund, half here and half at the provider; at YooKassa, and at Stripe.
-CRASH_STRIDE=10 takes every tenth."""
+the provider, its webhook, the seller's refund, half through our API and half in the provider's dashboard;
+at YooKassa, and at Stripe. CRASH_STRIDE=10 takes every tenth."""
 import threading
 
 import pytest
@@ -21,7 +21,7 @@ class PurchaseCrashRun(CrashRun):
             world.start_all(web_gateway={"APP_URL": world.gateway_url})
             world.start("billing")
             world.connect_course()
-            self.market = PurchaseScenario(world, 20, 20, providers=(self.provider,))
+            self.market = PurchaseScenario(world, buyers=20, products=20, providers=(self.provider,))
             self.work = iter([(buyer, product) for product in self.market.products for buyer in self.market.buyers])
             tried = [self.points(*share) for share in shares]
             self.market.assert_settled()
@@ -29,9 +29,9 @@ class PurchaseCrashRun(CrashRun):
 
     def start(self, daemon, at):
         """The dead daemon's leases on payments and refunds last 45 s more, so this expires them."""
-        for held in ("payments", "refunds"):
+        for table in ("payments", "refunds"):
             self.world.sql(
-                f"update billing.{held} set next_check_at = now(), claimed_until = null where next_check_at is not null"
+                f"update billing.{table} set next_check_at = now(), claimed_until = null where next_check_at is not null"
             )
         self.world.sql(
             "update billing.payments set next_reversal_check_at = now() where next_reversal_check_at is not null"
@@ -46,10 +46,10 @@ class PurchaseCrashRun(CrashRun):
         order = self.market.order(buyer, product)
         self.market.wait_until_paid(order)
         price = self.market.orders[order][1]
-        self.market.refund(order, price, there=price // 2)
+        self.market.refund(order, price, at_provider=price // 2)
 
     def settled(self):
-        return len(self.market.returned) == self.passed and self.market.all_refunded()
+        return len(self.market.returned) == self.operation_count and self.market.all_refunded()
 
 
 class StripeCrashRun(PurchaseCrashRun):

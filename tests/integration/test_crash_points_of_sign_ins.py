@@ -34,7 +34,7 @@ def hidden_fields(page):
 
 class SignInCrashRun(CrashRun):
     def run(self, shares):
-        self.digits, self.strangers, self.browsers = {}, [], concurrent.futures.ThreadPoolExecutor()
+        self.codes, self.sign_ins, self.browsers = {}, [], concurrent.futures.ThreadPoolExecutor()
         mail = Controller(self, hostname="127.0.0.1", port=free_port(), ready_timeout=30)
         mail.start()
         with contextlib.ExitStack() as cleanup, self.world as world:
@@ -48,26 +48,25 @@ class SignInCrashRun(CrashRun):
             }
             world.start_all()
             tried = [self.points(*share) for share in shares]
-            eventually(300, "the last stranger is in", self.settled)
+            eventually(300, "the last stranger is signed in", self.settled)
             accounts = world.sql(
                 "select count(*), count(distinct email), count(email_verified_at), (select count(*)"
                 " from accounts.sessions)"
                 " from accounts.users where email like 'stranger%%'"
             )
             assert accounts == [
-                (self.passed,) * 4
-            ], f"{self.passed} strangers have accounts, addresses, proofs and sessions: {accounts}"
+                (self.operation_count,) * 4
+            ], f"{self.operation_count} strangers have accounts, addresses, verifications and sessions: {accounts}"
         return tried
 
     async def handle_DATA(self, _server, _session, envelope):
         subject = email.message_from_bytes(envelope.content, policy=email.policy.default)["Subject"]
         if digits := re.search(r"\d{8}", subject):
-            self.digits[envelope.rcpt_tos[0]] = digits[0]
+            self.codes[envelope.rcpt_tos[0]] = digits[0]
         return "250 OK"
 
     def start(self, daemon, at):
-        # Time passes: the claim on an email that was being sent runs out, and so does the email rate limit for this
-        # machine's address.
+        # Expires the claim on an email that was being sent, and resets the rate limit of this machine's IP address.
         self.world.sql(
             "update accounts.mail_queue set due_at = now() where state in ('waiting', 'sending');"
             " delete from accounts.sign_in_failures"
@@ -75,18 +74,19 @@ class SignInCrashRun(CrashRun):
         return super().start(daemon, at)
 
     def start_operation(self):
-        self.strangers.append(self.browsers.submit(self.sign_in, f"stranger{self.passed}@example.org"))
+        self.sign_ins.append(self.browsers.submit(self.sign_in, f"stranger{self.operation_count}@example.org"))
 
     def sign_in(self, address):
         browser = Visitor(self.world.gateway_url)
         form = hidden_fields(retry_until_response(lambda: browser.get("/login")))
         form = hidden_fields(retry_until_response(lambda: browser.get("/login/email", {**form, "email": address})))
-        digits = eventually(300, f"an email to {address}", lambda: self.digits.get(address))
+        digits = eventually(300, f"an email to {address}", lambda: self.codes.get(address))
         retry_until_response(lambda: browser.get("/login/email/code", {**form, "code": digits}))
         assert address in retry_until_response(lambda: browser.get("/profile")), f"{address} is locked out"
 
     def settled(self):
-        return all(one.done() and one.result() is None for one in self.strangers)  # result() raises what has failed
+        """Raises the error of a sign-in that has failed."""
+        return all(attempt.done() and attempt.result() is None for attempt in self.sign_ins)
 
 
 @pytest.mark.parametrize("when", ["before", "after"])

@@ -74,7 +74,7 @@ class TrialAndVisitorsCrashRun(SubscriptionCrashRun):
 
     def start_operation(self):
         world, course = self.world, f"/v1/courses/{COURSE}"
-        self.for_students, self.for_visitors = f"TRIAL{self.passed:03}", f"VISIT{self.passed:03}"
+        self.for_students, self.for_visitors = f"TRIAL{self.operation_count:03}", f"VISIT{self.operation_count:03}"
         for code, lessons in ((self.for_students, self.lessons), (self.for_visitors, self.lessons[1:])):
             world.control(
                 "POST", "/subscriptions", {"code": code, "kind": "single", "media": [f"V{l}" for l in lessons]}

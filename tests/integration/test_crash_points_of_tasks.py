@@ -1,4 +1,4 @@
-"""Every crash point of a unit: the buyer uses it, a worker leases the task and reports the result; fulfilment dies
+"""Every crash point of a task: a buyer submits it, and a worker leases it and reports the result; fulfilment dies
 before and after each socket call. CRASH_STRIDE=10 takes every tenth."""
 import threading
 import time
@@ -49,7 +49,10 @@ class TaskCrashRun(CrashRun):
                     self.results[task["task_id"]] = result
 
     def settled(self):
-        return len(self.results) == self.passed and self.world.sql("select count(*) from fulfilment.outbox")[0][0] == 0
+        return (
+            len(self.results) == self.operation_count
+            and self.world.sql("select count(*) from fulfilment.outbox")[0][0] == 0
+        )
 
 
 @pytest.mark.parametrize("when", ["before", "after"])

@@ -28,12 +28,12 @@ class TicketCrashRun(CrashRun):
         return tried
 
     def start(self, daemon, at):
-        # Time passes: what a dead daemon has claimed is free again.
+        # Expires the killed daemon's claims, so that the test does not wait for them.
         for schema in ("tickets", "billing"):
             self.world.sql(f"update {schema}.outbox set claimed_until = now() where claimed_until is not null")
-        for held in ("payments", "refunds"):
+        for table in ("payments", "refunds"):
             self.world.sql(
-                f"update billing.{held} set next_check_at = now(), claimed_until = null where next_check_at is not null"
+                f"update billing.{table} set next_check_at = now(), claimed_until = null where next_check_at is not null"
             )
         self.people = add_person(self.school), add_person(self.school)
         return super().start(daemon, at)
@@ -41,30 +41,30 @@ class TicketCrashRun(CrashRun):
     def start_operation(self):
         threading.Thread(target=self.run_ticket_lifecycle, args=self.people, daemon=True).start()
 
-    def retry_until(self, question, value, action):
-        """Repeats the action until the query `question` returns rows, and returns them."""
+    def retry_until(self, query, value, action):
+        """Repeats the action until the query returns a row, and returns its first value."""
 
         def run_query():
-            if not self.world.sql(question, value):
+            if not self.world.sql(query, value):
                 with contextlib.suppress(*CONNECTION_ERRORS, Refused):
                     action()
-            return self.world.sql(question, value)
+            return self.world.sql(query, value)
 
-        return eventually(600, question, run_query, every=0.2)[0][0]
+        return eventually(600, query, run_query, every=0.2)[0][0]
 
     def run_ticket_lifecycle(self, buyer, friend):
         def accept():
             link = create_transfer_link(buyer, ticket)
             friend.send(link, link)
 
-        bought = self.retry_until(
+        order_id = self.retry_until(
             "select order_id::text from billing.orders where user_id = %s",
             buyer.id,
             lambda: order(buyer, self.show, quantity=2),
         )
-        pay(self.school, bought)
+        pay(self.school, order_id)
         ticket = self.retry_until(
-            "select ticket_id::text from tickets.tickets where order_id = %s and ordinal = 1", bought, lambda: None
+            "select ticket_id::text from tickets.tickets where order_id = %s and ordinal = 1", order_id, lambda: None
         )
         self.retry_until("select 1 from tickets.tickets where holder_id = %s", friend.id, accept)
         self.retry_until(
@@ -75,8 +75,9 @@ class TicketCrashRun(CrashRun):
 
     def settled(self):
         return (
-            self.world.sql("select count(*) from billing.refunds where state = 'returned'")[0][0] >= self.passed
-            and len(find_notifications(self.world, "ticket/%/issue/2")) >= 2 * self.passed
+            self.world.sql("select count(*) from billing.refunds where state = 'returned'")[0][0]
+            >= self.operation_count
+            and len(find_notifications(self.world, "ticket/%/issue/2")) >= 2 * self.operation_count
             and not self.world.sql(
                 "select 1 from tickets.deliveries union all select 1 from tickets.outbox"
                 " union all select 1 from billing.outbox"
@@ -84,9 +85,9 @@ class TicketCrashRun(CrashRun):
         )
 
     def assert_once(self):
-        world, n = self.world, self.passed
+        world, n = self.world, self.operation_count
         assert_tickets_match_orders(world)
-        found = {
+        checks = {
             "orders": (
                 world.sql("select state, quantity, returned, count(*) from billing.orders group by 1, 2, 3"),
                 [("paid", 2, 1, n)],
@@ -111,10 +112,10 @@ class TicketCrashRun(CrashRun):
                 ),
                 (n, 2 * n),
             ),
-            "faults of the ledger": (world.sql("select description from billing.ledger_errors"), []),
+            "ledger errors": (world.sql("select description from billing.ledger_errors"), []),
         }
-        for what, (seen, wanted) in found.items():
-            assert seen == wanted, f"{what}: {seen}, not {wanted}"
+        for label, (seen, wanted) in checks.items():
+            assert seen == wanted, f"{label}: {seen}, not {wanted}"
         world.assert_no_dead_letters()
 
 

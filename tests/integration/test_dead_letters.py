@@ -10,7 +10,7 @@ from support.world import World, eventually, eval_on_broker, wait
 
 pytestmark = [pytest.mark.long("faults"), pytest.mark.optimised, pytest.mark.timeout(15 * 60)]
 
-QUEUE, COUNT, HANDLED, LIMIT = "web-gateway.audit", 10_000, 2_000, 60
+QUEUE, COUNT, HANDLED, LIMIT_SECONDS = "web-gateway.audit", 10_000, 2_000, 60
 HEADERS = {
     "x-reason": "retry limit reached (8): the disk was full",
     "x-last-error": "the disk was full",
@@ -47,10 +47,10 @@ def publish_dead_letters(world, queue, first, last):
 
 
 def count_audit_rows(world):
-    rows, different = world.sql(
+    rows, distinct = world.sql(
         "select count(*), count(distinct target) from accounts.audit_log where action = 'guest.note'"
     )[0]
-    assert rows == different, f"{rows - different} things are noted twice"
+    assert rows == distinct, f"{rows - distinct} audit rows are duplicates"
     return rows
 
 
@@ -64,7 +64,7 @@ def test_redrive_applies_each_message_once():
         publish_dead_letters(world, QUEUE, 1, HANDLED)
         eventually(60, "the first are handled", lambda: count_audit_rows(world) == HANDLED)
         publish_dead_letters(world, f"{QUEUE}.dead", 1, COUNT)
-        eventually(60, "the others are put aside", lambda: count_dead_letters(world) == COUNT)
+        eventually(60, "the others are dead letters", lambda: count_dead_letters(world) == COUNT)
 
         started_at = time.monotonic()
         plan = json.loads(world.ctl("dead-letters", "redrive", QUEUE, "--json").stdout)
@@ -86,14 +86,14 @@ def test_redrive_applies_each_message_once():
             "in_queue": 0,
         }, f"after {elapsed:.0f} s: {outcomes}"
         assert count_audit_rows(world) == COUNT, f"{count_audit_rows(world)} effects of {COUNT}"
-        assert elapsed < LIMIT, f"it took {elapsed:.0f} s"
+        assert elapsed < LIMIT_SECONDS, f"it took {elapsed:.0f} s"
         print(
-            f"{COUNT} dead letters: looked through in {inspect_seconds:.1f} s, back in {elapsed:.1f} s, each effect once",
+            f"{COUNT} dead letters: inspected in {inspect_seconds:.1f} s, redriven in {elapsed:.1f} s, each effect once",
             flush=True,
         )
 
         publish_dead_letters(world, f"{QUEUE}.dead", COUNT + 1, 2 * COUNT)
-        eventually(60, "more are put aside", lambda: count_dead_letters(world) == COUNT)
+        eventually(60, "more are dead letters", lambda: count_dead_letters(world) == COUNT)
         for _ in range(3):
             redrive = in_background(
                 lambda: world.ctl("dead-letters", "redrive", QUEUE, "--yes", "--reason", "again", check=False)
@@ -105,4 +105,4 @@ def test_redrive_applies_each_message_once():
         world.ctl("dead-letters", "redrive", QUEUE, "--yes", "--reason", "the rest", check=False)
         eventually(120, "all are handled", lambda: count_audit_rows(world) == 2 * COUNT)
         eventually(60, "none is left", lambda: count_dead_letters(world) == 0)
-        print(f"{COUNT} more, their reader killed {world.kills} times meanwhile: each effect once")
+        print(f"{COUNT} more, their consumer killed {world.kills} times meanwhile: each effect once")

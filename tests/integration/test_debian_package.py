@@ -20,7 +20,7 @@ def command_output(*command):
 def parse_dependencies(field):
     """[[a package, its alternatives…]] of a field such as Depends."""
     return [
-        [re.match(r"[\w.+-]+", one.strip())[0] for one in choice.split("|")]
+        [re.match(r"[\w.+-]+", name.strip())[0] for name in choice.split("|")]
         for choice in field.split(",")
         if choice.strip()
     ]
@@ -46,8 +46,8 @@ class InstalledPackages:
         """Real paths of the files that a bare Debian has once these packages are installed."""
         found, wanted = set(), [[name] for name in (*self.essential, *packages)]
         while wanted:
-            there = [name if name in self.depends else self.providers.get(name) for name in wanted.pop()]
-            name = next(filter(None, there), None)
+            candidates = [name if name in self.depends else self.providers.get(name) for name in wanted.pop()]
+            name = next(filter(None, candidates), None)
             if name and name not in found:
                 found.add(name)
                 wanted += self.depends[name]
@@ -98,9 +98,9 @@ def work():
 
 def link_build_tools(installed, folder):
     folder.mkdir()
-    of_a_builder = installed.files_after_install(build_section())
+    build_files = installed.files_after_install(build_section())
     for tool in pathlib.Path("/usr/bin").iterdir():
-        if os.path.realpath(tool) in of_a_builder:
+        if os.path.realpath(tool) in build_files:
             (folder / tool.name).symlink_to(tool)
     return folder
 
@@ -108,10 +108,8 @@ def link_build_tools(installed, folder):
 @pytest.fixture(scope="module")
 def dist(installed, work):
     """The folder with the packages."""
-    created = build_packages(all_programs(), link_build_tools(installed, work / "tools"), work / "dist")
-    assert (
-        created.returncode == 0
-    ), f"with the tools of [build] in deploy/local/packages:\n{created.stdout}{created.stderr}"
+    built = build_packages(all_programs(), link_build_tools(installed, work / "tools"), work / "dist")
+    assert built.returncode == 0, f"with the tools of [build] in deploy/local/packages:\n{built.stdout}{built.stderr}"
     return work / "dist"
 
 

@@ -28,7 +28,7 @@ NEW_DAEMON = "telegram-bot"
 
 
 def secrets_without(newcomer):
-    """What a demo keeps for its next start, as it was before this daemon came."""
+    """The secrets file of a demo that last ran before this daemon existed."""
     names = [
         "ADMIN_API_TOKEN",
         *(
@@ -81,23 +81,23 @@ class Demo:
 
         try:
             return eventually(limit, f"the demo says {pattern}", poll)
-        except Failed as why:
-            raise Failed(f"{why}\n{self.output.read_text()}") from None
+        except Failed as failure:
+            raise Failed(f"{failure}\n{self.output.read_text()}") from None
 
     def leftover_processes(self):
-        out = []
+        leftovers = []
         for process in pathlib.Path("/proc").glob("[0-9]*"):
             try:
                 args = (process / "cmdline").read_bytes() + (process / "environ").read_bytes()
             except OSError:
                 continue
             if f"{self.folder}/".encode() in args:
-                out.append(f"{process.name} {args[:100]!r}")
-        return out
+                leftovers.append(f"{process.name} {args[:100]!r}")
+        return leftovers
 
-    def stop(self, how):
+    def stop(self, stop_signal):
         with contextlib.suppress(ProcessLookupError):
-            os.kill(self.pid, how)
+            os.kill(self.pid, stop_signal)
         eventually(60, f"nothing of {self.folder.name} runs any more", lambda: not self.leftover_processes())
 
     def save_logs(self):
@@ -123,7 +123,7 @@ def ctl(demo, *args):
 def demos(request):
     """In the end the first demo gets Ctrl-C and the other one is killed. Neither may leave a process behind."""
     with tempfile.TemporaryDirectory(prefix="coursegate-demo-") as parent:
-        os.chmod(parent, 0o711)  # the database's user has to walk through
+        os.chmod(parent, 0o711)  # the database's user must be able to enter it
         with contextlib.ExitStack() as stack:
 
             def start(name, stop_signal, secrets=""):
@@ -139,7 +139,7 @@ def demos(request):
             sites = [site_of(demo) for demo in started]
             assert len(set(sites)) == len(sites), "several demos show the same site"
             yield started
-            os.kill(started[0].pid, 0)  # raises if the demo has ended automatically
+            os.kill(started[0].pid, 0)  # raises if the demo has already ended
         assert ctl(started[0], "status").returncode == 1, "deploy/demo ctl finds a demo that has ended"
 
 
@@ -162,7 +162,7 @@ def site(demo):
 @pytest.mark.parametrize("engine", ["chromium", "firefox", "webkit"])
 def test_each_engine_gets_through_the_first_day_and_a_checkout(engine):
     with tempfile.TemporaryDirectory(prefix="coursegate-demo-") as parent, contextlib.ExitStack() as stack:
-        os.chmod(parent, 0o711)  # the database's user has to walk through
+        os.chmod(parent, 0o711)  # the database's user must be able to enter it
         demo = Demo(pathlib.Path(parent) / engine)
         stack.callback(demo.save_logs)
         stack.callback(demo.stop, signal.SIGINT)
@@ -317,9 +317,9 @@ def test_a_visitor_watches_the_free_lesson(site):
     assert 'data-state="plays"' in player, f"the free lesson does not play:\n{player}"
 
 
-def sign_in_by_demo_link(demo, site, who):
+def sign_in_by_demo_link(demo, site, path):
     """Follows the link that the demo prints, and signs in."""
-    entrance = urllib.parse.urlsplit(demo.wait_for_output(rf"http://\S+/{who}")[0])
+    entrance = urllib.parse.urlsplit(demo.wait_for_output(rf"http://\S+/{path}")[0])
     connection = http.client.HTTPConnection(entrance.netloc, timeout=30)
     connection.request("GET", entrance.path)
     link = connection.getresponse().getheader("Location")
@@ -341,7 +341,7 @@ def test_the_live_lesson_plays(demo, site):
         with contextlib.suppress(Refused, OSError):
             return ".ts" in ann.get(f"{base}index.m3u8")
 
-    eventually(120, "the edge has the lesson's image", has_segments)
+    eventually(120, "the edge has the lesson's video", has_segments)
 
 
 def test_the_graduate_has_her_rewards(demo, site):
@@ -354,7 +354,7 @@ def test_the_graduate_has_her_rewards(demo, site):
     ), f"the graduate's dashboard does not lead to {printed}"
     exam = eventually(
         60,
-        "the graduate is asked to the exam",
+        "the graduate is offered the exam",
         lambda: re.search(r'href="(/exams/[0-9a-f-]{36})"', maria.get("/certificates")),
     )[1]
     assert "Number of questions</dt><dd><strong>5<" in maria.get(exam), f"the exam lacks questions:\n{maria.get(exam)}"
@@ -374,7 +374,7 @@ def test_the_show_has_seats_on_sale(demo, site):
     hours_ahead = (start - datetime.datetime.now(datetime.timezone.utc)) / datetime.timedelta(hours=1)
     assert (
         "Осталось 3 места" in page and ">Купить за " in page and local.hour == 19 and 0 < hours_ahead <= 26
-    ), f"the demo's show is not on the next evening, or has not three places on sale:\n{page}"
+    ), f"the demo's show is not on the next evening, or does not have three seats on sale:\n{page}"
 
 
 def list_channels(sandbox):
@@ -397,8 +397,8 @@ def list_channels(sandbox):
 
 def wait_for_channels(sandbox):
     def poll():
-        now = list_channels(sandbox)
-        return now["School News"]["posts"] and now["Python Club"]["links"] and now
+        channels = list_channels(sandbox)
+        return channels["School News"]["posts"] and channels["Python Club"]["links"] and channels
 
     return eventually(120, "the post is out, and the closed channel has a link", poll)
 
@@ -424,8 +424,8 @@ def test_killed_daemons_come_back_and_nothing_is_lost(demos):
         return [(channel["id"], [post[0] for post in channel["posts"]]) for channel in channels.values()]
 
     def are_channels_restored():
-        now = list_channels(sandbox)
-        return len(now) == 2 and now["Python Club"]["links"] and post_ids(now) == post_ids(before)
+        current = list_channels(sandbox)
+        return len(current) == 2 and current["Python Club"]["links"] and post_ids(current) == post_ids(before)
 
     for name in ("boomstream-grant", "sandbox"):
         os.kill(int(demo.wait_for_output(rf"(\d+) {name}")[1]), signal.SIGKILL)

@@ -18,13 +18,13 @@ def ask_doctor(world, **changes):
     ports = {f"ADMIN_PORT_{name.upper().replace('-', '_')}": str(port) for name, port in world.admin_ports.items()}
     site = {"APP_URL": world.gateway_url, "TELEGRAM_API_URL": world.sandbox_url, "TELEGRAM_BOT_TOKEN": BOT_TOKEN}
     report = json.loads(world.ctl("doctor", "--json", check=False, env=ports | site | changes).stdout)
-    found = [one for one in report["findings"] if one["part"] != "machine"]
-    return [f"{one['part']}: {one['message']}. {one['fix']}" for one in found], report
+    found = [finding for finding in report["findings"] if finding["part"] != "machine"]
+    return [f"{finding['part']}: {finding['message']}. {finding['fix']}" for finding in found], report
 
 
 @contextlib.contextmanager
 def blocked_daemon():
-    """Yields the admin port of a daemon during an alarm. A real alarm would stop the other tests."""
+    """Yields the admin port of a fake daemon that RabbitMQ is blocking. A real alarm would stop other tests."""
 
     class Admin(http.server.BaseHTTPRequestHandler):
         def do_GET(self):

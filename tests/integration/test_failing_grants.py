@@ -22,7 +22,7 @@ def test_unconfirmed_calls_are_reported_within_five_minutes(world):
     eventually(60, "the first lesson is open", world.grants)
 
     def reported_problems():
-        return {fault["kind"]: fault for fault in world.gateway("GET", "/v1/problems")["problems"]}
+        return {problem["kind"]: problem for problem in world.gateway("GET", "/v1/problems")["problems"]}
 
     world.control("POST", "/faults", {"target": "boomstream", "kind": "bad_gateway_html", "share": 1})
     started_at = time.monotonic()
@@ -31,14 +31,17 @@ def test_unconfirmed_calls_are_reported_within_five_minutes(world):
     eventually(30, "a call has failed", lambda: world.sql("select 1 from access.buyers where reason is not null"))
     world.kill_and_restart("boomstream-grant")
     eventually(
-        270, "both faults", lambda: set(reported_problems()) == {"videos_waiting", "revocations_failing"}, every=2
+        270,
+        "both problems are reported",
+        lambda: set(reported_problems()) == {"videos_waiting", "revocations_failing"},
+        every=2,
     )
     print(f"reported after {time.monotonic() - started_at:.0f} s")
     today = html.unescape(world.visitor(author["email"]).get("/admin"))
-    for fault in reported_problems().values():
-        assert fault["detail"] and all(fault[text] in today for text in ("sentence", "detail", "advice"))
+    for problem in reported_problems().values():
+        assert problem["detail"] and all(problem[text] in today for text in ("sentence", "detail", "advice"))
 
     world.control("DELETE", "/faults")
-    eventually(300, "the faults are over", lambda: not reported_problems(), every=2)
+    eventually(300, "the problems have ended", lambda: not reported_problems(), every=2)
     assert (world.grants(), world.grants("revoked")) == (1, 1)
     assert [buyer["created"] for buyer in world.buyers() if buyer["live"]] == [1]

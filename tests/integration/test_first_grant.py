@@ -65,8 +65,10 @@ def own_world():
 def test_a_passed_lesson_opens_its_video_and_no_other(world, lessons, students):
     opened = world.gateway("GET", f"/v1/access-explanation?user={students[0][1]}&course={COURSE}&lesson={lessons[0]}")
     locked = world.gateway("GET", f"/v1/access-explanation?user={students[0][1]}&course={COURSE}&lesson={lessons[1]}")
-    assert opened["open"] is True, f"why says not open: {opened}"
-    assert locked["open"] is False and locked["student"]["sentence"], f"why says no reason: {locked}"
+    assert opened["open"] is True, f"the passed lesson is locked: {opened}"
+    assert (
+        locked["open"] is False and locked["student"]["sentence"]
+    ), f"the other lesson is open, or has no reason: {locked}"
 
 
 def test_a_pass_waits_for_the_account(world, lessons):
@@ -110,8 +112,10 @@ def test_staff_revoke_and_grant_by_hand(world, lessons, students):
     before = world.grants()
     world.gateway("POST", "/v1/revocations", body)
     eventually(30, "revoked", lambda: world.grants() == before - 1)
-    why = world.gateway("GET", f"/v1/access-explanation?user={user}&course={COURSE}&lesson={lessons[0]}")
-    assert why["open"] is False and "asked for by the test" in str(why), f"the reason is not reported: {why}"
+    explanation = world.gateway("GET", f"/v1/access-explanation?user={user}&course={COURSE}&lesson={lessons[0]}")
+    assert explanation["open"] is False and "asked for by the test" in str(
+        explanation
+    ), f"the reason is not reported: {explanation}"
     world.gateway("POST", "/v1/grants", body)
     eventually(30, "granted again by hand", lambda: world.grants() == before)
 
@@ -133,7 +137,7 @@ def test_a_guest_has_access_until_the_invitation_ends(own_world):
         ]
 
     def seconds_until_locked(since):
-        eventually(60, "Boomstream has the guest no more", lambda: count_buyers() == before)
+        eventually(60, "the guest's buyers are deleted", lambda: count_buyers() == before)
         return time.time() - since
 
     before, grants_before = count_buyers(), world.grants()
@@ -148,10 +152,8 @@ def test_a_guest_has_access_until_the_invitation_ends(own_world):
     eventually(30, "they are open again", lambda: count_buyers() == before + videos)
     ends = time.time() + 5  # still ahead when a busy machine handles the request
     invite(until=datetime.datetime.fromtimestamp(ends, datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ"))
-    eventually(10, "the end has come", lambda: time.time() >= ends)
-    print(
-        f"a guest's end was at Boomstream after {revoked:.1f} s, one that came by itself after {seconds_until_locked(ends):.1f} s"
-    )
+    eventually(10, "the invitation has expired", lambda: time.time() >= ends)
+    print(f"a guest's buyers were deleted after: withdrawal {revoked:.1f} s, expiry {seconds_until_locked(ends):.1f} s")
     eventually(60, "the guest's grants are closed here, too", lambda: world.grants() == grants_before)
 
 
@@ -183,11 +185,11 @@ def test_a_paid_course_opens_only_to_buyers(own_world):
     ((stepik_id, user),) = world.enrol(1)
     world.pass_lesson(stepik_id, lessons[0])
 
-    def why():
+    def explain_access():
         return world.gateway("GET", f"/v1/access-explanation?user={user}&course={COURSE}&lesson={lessons[0]}")
 
-    eventually(30, "the pass is seen", lambda: why()["trail"]["progress"]["passed"])
-    explanation = why()
+    eventually(30, "the pass is seen", lambda: explain_access()["trail"]["progress"]["passed"])
+    explanation = explain_access()
     assert (
         explanation["stage"] == "purchase_required"
         and explanation["student"]["link"] == f"/shop?course={COURSE}&lesson={lessons[0]}"
@@ -195,14 +197,14 @@ def test_a_paid_course_opens_only_to_buyers(own_world):
 
     before = world.grants()
     (email,) = world.sql("select email from accounts.users where id = %s", user)[0]
-    bought = time.time()
+    bought_at = time.time()
     order = world.gateway("POST", "/v1/orders", {"product_id": product, "email": email})["order_id"]
     eventually(60, "what was passed is open", lambda: world.grants() == before + 1)
-    opened = time.time()
+    opened_at = time.time()
     world.gateway("POST", f"/v1/orders/{order}/refund", {"amount": "0", "reason": "changed their mind"})
     eventually(60, "it is closed at Boomstream", lambda: world.grants() == before)
     print(
-        f"what was bought opened after {opened - bought:.1f} s, and was closed {time.time() - opened:.1f} s after the refund"
+        f"what was bought opened after {opened_at - bought_at:.1f} s, and was closed {time.time() - opened_at:.1f} s after the refund"
     )
 
 
@@ -219,11 +221,11 @@ def test_wrong_keys_are_reported_until_they_are_fixed(world, lessons, students):
         world.gateway("PUT", f"/v1/courses/{COURSE}", {**keys, **changed})
 
     def assert_reported(problem, daemon, text):
-        why = json.dumps(
+        explanation = json.dumps(
             world.gateway("GET", f"/v1/access-explanation?user={students[2][1]}&course={COURSE}&lesson={lessons[1]}"),
             ensure_ascii=False,
         )
-        assert problem in why, f"the trail does not say '{problem}': {why}"
+        assert problem in explanation, f"the trail does not say '{problem}': {explanation}"
         eventually(60, f"{daemon} logs what is wrong", lambda: text in world.log(daemon))
 
     put_keys(boomstream_api_key="wrong-key")
@@ -314,20 +316,22 @@ def test_a_poison_message_is_parked_redriven_and_dropped(world):
     result = world.ctl("dead-letters", "redrive", "boomstream-grant.passes", "--yes", "--reason", "try it", check=False)
     assert (
         result.returncode == 1 and "1 failed again" in result.stdout
-    ), f"it was understood: {result.stdout}{result.stderr}"
+    ), f"the message did not fail again: {result.stdout}{result.stderr}"
     # the same by the API
     queue = "/v1/dead-letters/boomstream-grant.passes"
     assert {"queue": "boomstream-grant.passes", "dead_letter_count": 1} in world.gateway("GET", "/v1/dead-letters")[
         "queues"
     ], "the API does not report it"
-    dead_letter_count = world.gateway("GET", queue)["messages"][0]
-    assert dead_letter_count["body"] == "not json", "the API shows something else"
-    watch = world.gateway("POST", queue, {"reason": "once more", "reason_contains": dead_letter_count["reason"]})[
+    dead_letter = world.gateway("GET", queue)["messages"][0]
+    assert dead_letter["body"] == "not json", "the API shows something else"
+    poll_path = world.gateway("POST", queue, {"reason": "once more", "reason_contains": dead_letter["reason"]})[
         "poll_path"
     ]
-    eventually(30, "it has failed once more", lambda: world.gateway("GET", watch)["failed_again"] == 1)
-    gone = world.ctl("dead-letters", "drop", "boomstream-grant.passes", "--yes", "--reason", "nobody knows it").stdout
-    assert "1 dropped" in gone, f"it stays: {gone}"
+    eventually(30, "it has failed once more", lambda: world.gateway("GET", poll_path)["failed_again"] == 1)
+    drop_output = world.ctl(
+        "dead-letters", "drop", "boomstream-grant.passes", "--yes", "--reason", "nobody knows it"
+    ).stdout
+    assert "1 dropped" in drop_output, f"the message was not dropped: {drop_output}"
     # A pass that was dead-lettered, and whose video was unlocked anyway.
     event = world.sql(
         "select f.event::text from accounts.event_log f join accounts.users u using (stepik_user_id) join access.v_grants g"
@@ -336,13 +340,13 @@ def test_a_poison_message_is_parked_redriven_and_dropped(world):
     world.publish("boomstream-grant.passes.dead", event.replace('"', '\\"'))
     eventually(
         30,
-        "it is put aside",
+        "the pass is a dead letter",
         lambda: "already processed: 1" in world.ctl("dead-letters", "redrive", "boomstream-grant.passes").stdout,
     )
     result = world.ctl("dead-letters", "redrive", "boomstream-grant.passes", "--yes", "--reason", "look again").stdout
     assert "0 processed, 1 already processed, 0 failed again" in result, f"it was done twice: {result}"
-    assert "no dead letters" in world.ctl("dead-letters", "list").stdout, "it is still there"
-    done = world.sql(
+    assert "no dead letters" in world.ctl("dead-letters", "list").stdout, "a dead letter is left"
+    audit_row_count = world.sql(
         "select count(*) from accounts.audit_log where action in ('messages.redrive', 'messages.discard')"
     )[0][0]
-    assert done == 4, f"the audit log has {done} of 4"
+    assert audit_row_count == 4, f"the audit log has {audit_row_count} of 4"

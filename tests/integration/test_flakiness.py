@@ -111,21 +111,21 @@ def test_database_tests_pass_on_a_busy_machine(part):
     assert programs
     shutil.rmtree(LOGS, ignore_errors=True)
     LOGS.mkdir(parents=True)
-    free_lanes, seconds = queue.SimpleQueue(), {}  # seconds: of each program's last run
+    free_environments, seconds = queue.SimpleQueue(), {}  # seconds: of each program's last run
 
     def passes(program, number):
-        priority, log = free_lanes.get(timeout=60), LOGS / f"{program.name}-{number}.log"
+        environment, log = free_environments.get(timeout=60), LOGS / f"{program.name}-{number}.log"
         try:
             for _ in range(20):
-                started_at, first_guess = time.monotonic(), program.stat().st_size / 2e6
-                code, was_set = priority.run(program, log, 0.8 * seconds.get(program, first_guess))
+                started_at, first_guess = time.monotonic(), program.stat().st_size / 2e6  # a second for 2 MB
+                code, was_clock_stepped = environment.run(program, log, 0.8 * seconds.get(program, first_guess))
                 seconds[program] = time.monotonic() - started_at
-                if code != 0 or was_set:  # a run that ended before its step does not count
+                if code != 0 or was_clock_stepped:  # a run that ended before its step does not count
                     break
             else:
                 raise Failed(f"{program.name} always ended before the clock was set")
         finally:
-            free_lanes.put(priority)
+            free_environments.put(environment)
         print(
             f"{'ok    ' if code == 0 else 'FAILED'} {program.name}, round {number}: {seconds[program]:.0f} s",
             flush=True,
@@ -136,7 +136,7 @@ def test_database_tests_pass_on_a_busy_machine(part):
 
     with ThreadPoolExecutor(PARALLEL_RUNS) as threads, contextlib.ExitStack() as cleanup:
         for number in range(PARALLEL_RUNS):
-            free_lanes.put(cleanup.enter_context(IsolatedEnvironment(number).running()))
+            free_environments.put(cleanup.enter_context(IsolatedEnvironment(number).running()))
         cleanup.callback(threads.shutdown, wait=False, cancel_futures=True)
         rounds = range((part - 1) * ROUNDS + 1, part * ROUNDS + 1)
         runs = {

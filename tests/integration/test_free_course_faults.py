@@ -34,7 +34,7 @@ def test_every_pass_opens_one_video_under_fault_injection(world):
         random_kills(3)(world, rng, passing)
     passing.join()
     eventually(240, "videos open while calls fail", lambda: world.grants() >= len(passes) / 3, every=0.5)
-    print(wait_for_injected_faults(world, 0.2, False, 240))
+    print(wait_for_injected_faults(world, 0.2, all_kinds=False, limit=240))
     world.control("DELETE", "/faults")
     for daemon in DAEMONS:
         world.wait_ready(daemon)
@@ -54,7 +54,7 @@ class TokenRefreshCrashRun(CrashRun):
             self.lessons = start_free_course(world, 40)
             self.work = []
             tried = [self.points(*share) for share in shares]
-            world.assert_settled(expected=self.passed, subscriptions=self.passed, limit=180)
+            world.assert_settled(expected=self.operation_count, subscriptions=self.operation_count, limit=180)
         return tried
 
     def start(self, daemon, at):

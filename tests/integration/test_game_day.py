@@ -27,50 +27,50 @@ def format_seconds(number):
     return "at once" if number < 1 else f"{number:.0f} s"
 
 
-def run_failure_scenario(one, at, workload):
+def run_failure_scenario(scenario, system, workload):
     """Runs one scenario to its end, and returns its row of the table."""
 
     def inject_during_workload(_):
         workload.prepare()
-        one.do(at)
+        scenario.do(system)
         workload.start()
 
     def is_workload_done():
-        if undone := workload.unfinished_work():
-            raise OSError(", ".join(undone))
+        if unfinished := workload.unfinished_work():
+            raise OSError(", ".join(unfinished))
         return True
 
-    steps = run_fault_scenario(one._replace(do=inject_during_workload), at)
-    red = next(steps)
-    found = at.doctor() if one.page else {}
-    text = found.get(one.page.lower()) or "; ".join(found.values()) or "–"
-    text = textwrap.shorten(text.replace(at.prefix, "coursegate"), 140, placeholder=" …")
-    light = one.page or "none: no impact"
-    healed, healed_at = next(steps), time.monotonic()
+    steps = run_fault_scenario(scenario._replace(do=inject_during_workload), system)
+    alert_seconds = next(steps)
+    findings = system.doctor() if scenario.page else {}
+    text = findings.get(scenario.page.lower()) or "; ".join(findings.values()) or "–"
+    text = textwrap.shorten(text.replace(system.prefix, "coursegate"), 140, placeholder=" …")
+    alert = scenario.page or "none: no impact"
+    recovery_seconds, recovered_at = next(steps), time.monotonic()
     for daemon in services.daemons():
-        at.world.wait_ready(daemon, RECOVERY_TIMEOUT)
-    eventually(RECOVERY_TIMEOUT, "the errands are done", is_workload_done)
-    return f"| {one.name} | {light} | {format_seconds(red) if one.page else '–'} | {text} | {format_seconds(healed + time.monotonic() - healed_at)} |"
+        system.world.wait_ready(daemon, RECOVERY_TIMEOUT)
+    eventually(RECOVERY_TIMEOUT, "the workload is done", is_workload_done)
+    return f"| {scenario.name} | {alert} | {format_seconds(alert_seconds) if scenario.page else '–'} | {text} | {format_seconds(recovery_seconds + time.monotonic() - recovered_at)} |"
 
 
-def run_all_scenarios(args):
-    chosen = [one for one in FAULT_SCENARIOS if any(word in one.name for word in args)]
-    assert chosen, f"no sabotage matches {args}"
+def run_all_scenarios(name_parts):
+    chosen = [scenario for scenario in FAULT_SCENARIOS if any(word in scenario.name for word in name_parts)]
+    assert chosen, f"no scenario matches {name_parts}"
     with World("game_day") as world:
         machine = SimulatedHost(world.log_dir)
-        lines = {
+        proxies = {
             kind: FaultyProxy(world.resolve_placeholder(kind, daemon))
             for kind, daemon in (("database", "boomstream-grant"), ("broker", "stepik-sync"))
         }
         world.start("sandbox")
         for daemon in dict.fromkeys((*DAEMONS, *services.daemons())):
-            own = {
-                "stepik-sync": {"AMQP_URL": lines["broker"].url},
-                "boomstream-grant": {"DATABASE_URL": lines["database"].url},
+            settings = {
+                "stepik-sync": {"AMQP_URL": proxies["broker"].url},
+                "boomstream-grant": {"DATABASE_URL": proxies["database"].url},
                 "web-gateway": {"CANARY_STUDENT": CANARY},
                 "monitor": {"CANARY_STUDENT": CANARY, "CANARY_SECONDS": "2", "CANARY_VIDEO_SECONDS": "1"},
             }.get(daemon, {})
-            world.start(daemon, **machine.environment(), **own)
+            world.start(daemon, **machine.environment(), **settings)
         lessons = [lesson for lesson, steps in world.connect_course() if steps > 0]
         world.attach_videos(lessons)
         students = world.enrol(80)
@@ -89,34 +89,34 @@ def run_all_scenarios(args):
         daemons = {name: port for name, port in world.admin_ports.items() if name != "sandbox"}
         with run_prometheus(
             pathlib.Path(os.environ["TEST_SERVERS_DIR"]), daemons, world.gateway_url, world.log_dir
-        ) as ask:
-            at = System(
+        ) as query_prometheus:
+            system = System(
                 world,
                 machine,
-                lines,
-                ask,
+                proxies,
+                query_prometheus,
                 [(student, lesson) for lesson in lessons for student, _ in students],
                 pace=0.5,
             )
             started_at, errors = time.monotonic(), []
             try:
                 world.sql("alter system set max_connections = 100")  # so that they are soon used up
-                at.servers("restart-database")  # on a disk that may be full
-                for one in chosen:
+                system.servers("restart-database")  # on a disk that may be full
+                for scenario in chosen:
                     try:
-                        print(run_failure_scenario(one, at, workload), flush=True)
-                    # the others are worth knowing, too
-                    except (Failed, OSError, subprocess.SubprocessError, psycopg2.Error) as why:
-                        errors.append(f"{one.name}: {why}")
+                        print(run_failure_scenario(scenario, system, workload), flush=True)
+                    # The remaining scenarios still run.
+                    except (Failed, OSError, subprocess.SubprocessError, psycopg2.Error) as failure:
+                        errors.append(f"{scenario.name}: {failure}")
                         print(errors[-1], flush=True)
             finally:
-                at.end()
+                system.end()
                 world.sql("alter system reset max_connections")
                 control_servers("restart-database")
-            world.assert_settled(len(at.done), len(at.done), pairs=at.done, canary=CANARY)
+            world.assert_settled(len(system.done), len(system.done), pairs=system.done, canary=CANARY)
             assert not errors, "\n".join(errors)
         print(
-            f"{len(chosen)} sabotages in {time.monotonic() - started_at:.0f} s, {len(at.done)} lessons passed meanwhile:"
+            f"{len(chosen)} scenarios in {time.monotonic() - started_at:.0f} s, {len(system.done)} lessons passed meanwhile:"
             " each has its video, once; "
             f"{len(workload.ticket_orders)} tickets, posts and members each"
         )

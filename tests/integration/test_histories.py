@@ -410,7 +410,7 @@ LONG_HISTORIES = {
         """,
     ),
 }
-# The others poll at production's intervals.
+# The other histories get "0", which means production's intervals.
 SWEEP_SECONDS = {"idle-student": "120", "failing-page": "120"}
 
 
@@ -418,9 +418,9 @@ SWEEP_SECONDS = {"idle-student": "120", "failing-page": "120"}
     "name", [*HISTORIES, *(pytest.param(name, marks=pytest.mark.long("daemon-histories")) for name in LONG_HISTORIES)]
 )
 def test_a_fixed_history(name):
-    single, actions = (HISTORIES | LONG_HISTORIES)[name]
+    single_course, actions = (HISTORIES | LONG_HISTORIES)[name]
     settings = {"stepik_sync": {"STEPIK_SWEEP_SECONDS": SWEEP_SECONDS.get(name, "0")}}
-    with history(f"history-{name}", single, settings) as running:
+    with history(f"history-{name}", single_course, settings) as running:
         running.replay(actions)
 
 
@@ -433,7 +433,11 @@ def test_taking_a_rule_back_keeps_a_moved_video():
             ("A5", "set_rule A5 on_enrollment keep\nmove_video A4 A5"),
         ):
             running.replay(f"{actions}\nset_rule {name} on_pass lock")
-            watching = [who.name for (who, at), access in school.access.items() if at.name == name and access.watched]
+            watching = [
+                student.name
+                for (student, lesson), access in school.access.items()
+                if lesson.name == name and access.watched
+            ]
             assert watching == ["ann"]
 
 
@@ -518,7 +522,7 @@ def test_a_new_history(number):
     ids=["replacement", "quota", "stepik", "failing-page", "deleted-video"],
 )
 def test_a_cause_is_shown_within_five_real_minutes(request, actions, seconds_until_known):
-    """With production's limits, and with timers that nobody wakes."""
+    """With production's limits, and waiting in real time for the daemons' own timers."""
     with history(f"deadline-{request.node.callspec.id}", "A", PRODUCTION_LIMITS) as running:
         running.replay("solve ann A1 all")
         for line in actions:

@@ -16,7 +16,7 @@ SLOW_SENDERS = 200
 OTHER_FILES = 600  # of the gateway and of this script
 
 
-def hold_connections(world, url, count, attempt_count=3):
+def hold_connections(world, url, count, attempts_left=3):
     """Returns the connections. The server closes an idle one after 15 s; if not all are open by then, this starts
     over with a third as many."""
     silent = [
@@ -24,8 +24,8 @@ def hold_connections(world, url, count, attempt_count=3):
         for n in range(count)
     ]
     try:
-        for one in silent[:SLOW_SENDERS]:
-            one.sendall(b"GET /login HTTP/1.1\r\nHost: x\r\nX-Slow: ")
+        for connection in silent[:SLOW_SENDERS]:
+            connection.sendall(b"GET /login HTTP/1.1\r\nHost: x\r\nX-Slow: ")
         eventually(
             20,
             f"the gateway holds {count} connections",
@@ -33,11 +33,11 @@ def hold_connections(world, url, count, attempt_count=3):
         )
         return silent
     except (Failed, OSError):
-        for one in silent:
-            one.close()
-        if attempt_count == 1:
+        for connection in silent:
+            connection.close()
+        if attempts_left == 1:
             raise
-    return hold_connections(world, url, count // 3, attempt_count - 1)
+    return hold_connections(world, url, count // 3, attempts_left - 1)
 
 
 @pytest.fixture
@@ -62,10 +62,12 @@ def test_others_are_served_beside_silent_connections(world, max_open_files):
     try:
         for path in ("/", "/login"):
             assert call(world.gateway_url, "GET", path)[0] == 200, f"GET {path} beside {count} silent connections"
-        each = (world.metric("web-gateway", "process_private_memory_bytes") - before) / count
+        bytes_per_connection = (world.metric("web-gateway", "process_private_memory_bytes") - before) / count
     finally:
-        for one in silent:
-            one.close()
+        for connection in silent:
+            connection.close()
     eventually(60, "the gateway has let them go", lambda: world.metric("web-gateway", "process_open_fds") < OTHER_FILES)
     world.assert_no_crashes()
-    print(f"{count} silent connections: others served beside them; {each / 1024:.1f} KB each in this build")
+    print(
+        f"{count} silent connections: others served beside them; {bytes_per_connection / 1024:.1f} KB each in this build"
+    )

@@ -11,7 +11,7 @@ from support.world import World, eventually, services, wait
 
 WATCHED = "guest-list"
 SECONDS = 35  # longer than the poll intervals of keep-queues and of monitor
-# A second, for each program: about twice what was seen.
+# Limits per second and program: about twice the measured rates.
 MAX_STATEMENTS = 10
 MAX_WRITES = 4
 MAX_WRITES_BY_DAEMON = {"monitor": 20, "keep-queues": 50}  # these two look at every queue of the system
@@ -28,10 +28,10 @@ def start_health_check(world, daemon, mark, seconds):
     )
 
 
-def measure_rates(world, lines):
+def measure_rates(world, proxies):
     def counts():
         return {
-            **{(name, "writes to the broker"): line.writes for name, line in lines.items()},
+            **{(name, "writes to the broker"): proxy.writes for name, proxy in proxies.items()},
             **{(name, "statements"): count_statements(world, name) for name in services.daemons()},
         }
 
@@ -42,19 +42,19 @@ def measure_rates(world, lines):
 
 @pytest.fixture(scope="module")
 def idle():
-    """All daemons after an idle period, with their rates and logs of it, and a health check that has watched one."""
+    """All daemons after an idle period, their rates and logs during it, and a health check that watches WATCHED."""
     with World("idle_system") as world:
-        lines = {name: FaultyProxy(world.amqp_url) for name in (*services.daemons(), "keep-queues")}
-        world.keep_queues(lines["keep-queues"].url)
+        proxies = {name: FaultyProxy(world.amqp_url) for name in (*services.daemons(), "keep-queues")}
+        world.keep_queues(proxies["keep-queues"].url)
         world.start("sandbox")
         for daemon in sorted(services.daemons(), key=lambda name: name != "web-gateway"):  # the others need its address
-            world.start(daemon, AMQP_URL=lines[daemon].url, STEPIK_SWEEP_SECONDS="300")
+            world.start(daemon, AMQP_URL=proxies[daemon].url, STEPIK_SWEEP_SECONDS="300")
         mark = world.log_dir / "ready"
         assert start_health_check(world, WATCHED, mark, 600).wait(25) == 0  # the first check gives its verdict at once
         watching = start_health_check(world, WATCHED, mark, 600)
         try:
-            offsets = {name: len(world.log(name)) for name in lines}
-            rates = measure_rates(world, lines)
+            offsets = {name: len(world.log(name)) for name in proxies}
+            rates = measure_rates(world, proxies)
             logs = {name: world.log(name)[offset:] for name, offset in offsets.items()}
             yield types.SimpleNamespace(world=world, rates=rates, logs=logs, watching=watching, mark=mark)
         finally:
@@ -64,10 +64,10 @@ def idle():
 
 
 def test_idle_daemons_send_few_requests(idle):
-    for (name, what), rate in idle.rates.items():
-        print(f"{name}: {rate:.1f} {what} a second")
+    for (name, measure), rate in idle.rates.items():
+        print(f"{name}: {rate:.1f} {measure} a second")
         assert (
-            0 < rate <= (MAX_STATEMENTS if what == "statements" else MAX_WRITES_BY_DAEMON.get(name, MAX_WRITES))
+            0 < rate <= (MAX_STATEMENTS if measure == "statements" else MAX_WRITES_BY_DAEMON.get(name, MAX_WRITES))
         ), name
 
 

@@ -10,7 +10,7 @@ pytestmark = pytest.mark.modules()
 
 @pytest.mark.main_path
 def test_100_passes_survive_6_kills():
-    run_with_faults("kills_and_faults", passes=100, seconds=12, bad_days=random_kills(6))
+    run_with_faults("kills_and_faults", passes=100, seconds=12, disrupt=random_kills(6))
 
 
 @pytest.mark.long("faults")
@@ -20,8 +20,8 @@ def test_500_passes_survive_24_kills_and_every_kind_of_fault():
         "long_kills_and_faults",
         passes=500,
         seconds=45,
-        bad_days=random_kills(24),
+        disrupt=random_kills(24),
         limit=600,
-        under_fire=1,
+        confirmed_share=1,
         all_kinds=True,
     )

@@ -101,7 +101,7 @@ def wait_for_rollout(school):
 
 
 @contextlib.contextmanager
-def students_at_work(school, what, may_fail=False):
+def students_at_work(school, label, may_fail=False):
     """A lesson is passed every two seconds. Afterwards each has exactly one grant and one buyer."""
     done = threading.Event()
 
@@ -118,7 +118,7 @@ def students_at_work(school, what, may_fail=False):
         finally:
             done.set()
     passing.result(60)
-    print(f"\n{what}: {len(school.passed)} passes so far; requests: {outcomes}")
+    print(f"\n{label}: {len(school.passed)} passes so far; requests: {outcomes}")
     assert outcomes["200"] and (may_fail or set(outcomes) == {"200"})
     school.assert_settled(len(school.passed), len(school.passed), limit=300, pairs=school.passed)
 

@@ -60,16 +60,16 @@ def test_analytics_are_exact_and_fast():
             show_id,
             show_id,
         )
-        numbers = world.gateway("GET", f"/v1/streams/{show_id}/analytics")
+        analytics = world.gateway("GET", f"/v1/streams/{show_id}/analytics")
         assert (
-            numbers["peak_viewer_count"],
-            numbers["audience"]["live_seconds"],
-            numbers["audience"]["offer_viewer_count"],
+            analytics["peak_viewer_count"],
+            analytics["audience"]["live_seconds"],
+            analytics["audience"]["offer_viewer_count"],
         ) == (
             VIEWERS,
             VIEWERS * 7200,
             VIEWERS,
-        ), f"the sums are wrong: {numbers['audience']}"
+        ), f"the sums are wrong: {analytics['audience']}"
         author = seller(school)
         paths = {
             "analytics": f"/admin{show['path']}/live/analytics",
@@ -89,8 +89,8 @@ def test_analytics_are_exact_and_fast():
             ("rights of all", median_response_ms(lambda: world.sql("execute of_show(%s)", show_id)), 20),
             ("rights of one", median_response_ms(lambda: world.sql("execute of_person(%s, %s)", show_id, person)), 2),
         ]
-        for what, elapsed, goal in figures:
-            print(f"{VIEWERS} viewers, {what}: {elapsed:.1f} ms (goal {goal})", flush=True)
+        for label, elapsed, goal in figures:
+            print(f"{VIEWERS} viewers, {label}: {elapsed:.1f} ms (goal {goal})", flush=True)
         world.assert_no_crashes()
         if not is_sanitized("stage"):
-            assert not [(what, elapsed) for what, elapsed, goal in figures if elapsed > goal]
+            assert not [(label, elapsed) for label, elapsed, goal in figures if elapsed > goal]

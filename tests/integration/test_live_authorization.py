@@ -25,27 +25,27 @@ pytestmark = [pytest.mark.long("live"), pytest.mark.optimised, pytest.mark.timeo
 
 VIEWERS = int(os.environ.get("VIEWERS", 200))
 SECONDS = int(os.environ.get("WATCHED_SECONDS", 45))
-QUESTIONS = "coursegate_playback_authorizations_total"
+AUTHORIZATIONS_METRIC = "coursegate_playback_authorizations_total"
 
 
-def order_of(world, person):
+def order_id_of(world, person):
     return world.sql("select order_id::text from billing.orders where user_id = %s", person.id)[0][0]
 
 
-def access_loss_scenarios(school, show, for_course):
+def access_loss_scenarios(school, show, course_show):
     """{cause: (the person, the show, what ends the viewing)}"""
-    world, out = school.world, {}
+    world, scenarios = school.world, {}
 
     def transfer_ticket(person, ticket):
         offer = create_transfer_link(person, ticket)
         add_person(school).send(offer, offer)
 
     def refund(person, _=None):
-        world.gateway("POST", f"/v1/orders/{order_of(world, person)}/refund", {"amount": "500", "reason": "a test"})
+        world.gateway("POST", f"/v1/orders/{order_id_of(world, person)}/refund", {"amount": "500", "reason": "a test"})
 
     paused = add_live_show(school, (("Free", "0", None),))
     go_live(school, paused, "interrupted")  # a holder who has watched the live video can't give up the ticket
-    for cause, where, kind, action in (
+    for cause, watched_show, ticket_type, action in (
         ("given back", paused, 0, return_ticket),
         ("handed over", paused, 0, transfer_ticket),
         ("refunded", show, 1, refund),
@@ -61,8 +61,12 @@ def access_loss_scenarios(school, show, for_course):
         ("second device", show, 0, lambda person, _: token_of(world.visitor(person.email), show)),
     ):
         person = add_person(school)
-        (ticket,) = buy(school, person, where, kind)
-        out[cause] = (person, where, lambda action=action, person=person, ticket=ticket: action(person, ticket))
+        (ticket,) = buy(school, person, watched_show, ticket_type)
+        scenarios[cause] = (
+            person,
+            watched_show,
+            lambda action=action, person=person, ticket=ticket: action(person, ticket),
+        )
 
     holder, season = add_person(school), uuid.uuid4()
     world.gateway(
@@ -79,8 +83,8 @@ def access_loss_scenarios(school, show, for_course):
     )
     eventually(120, "the season is offered", lambda: f"/shop/{season}" in holder.get("/events"))
     holder.send(f"/shop/{season}", f"/shop/{season}/order", payment_method="yookassa RUB 50000")
-    pay(school, order_of(world, holder))
-    out["season refunded"] = (holder, show, lambda: refund(holder))
+    pay(school, order_id_of(world, holder))
+    scenarios["season refunded"] = (holder, show, lambda: refund(holder))
 
     students = [school.enrol() for _ in range(2)]
     for student in students:
@@ -89,10 +93,10 @@ def access_loss_scenarios(school, show, for_course):
             120,
             "the student is admitted",
             lambda student=student: world.sql(
-                "select 1 from stage.viewer_access(%s, %s)", for_course["show_id"], student["id"]
+                "select 1 from stage.viewer_access(%s, %s)", course_show["show_id"], student["id"]
             ),
         )
-    leaver, stayer = (world.visitor(student["email"]) for student in students)
+    leaver, remaining = (world.visitor(student["email"]) for student in students)
     has_left = threading.Event()
 
     def leave():
@@ -104,11 +108,11 @@ def access_loss_scenarios(school, show, for_course):
     def cancel():
         has_left.wait(120)
         wait(7)  # else this would end the other student's viewing, too
-        world.gateway("POST", f"/v1/shows/{for_course['show_id']}/cancellation", {"refund": False})
+        world.gateway("POST", f"/v1/shows/{course_show['show_id']}/cancellation", {"refund": False})
 
-    out["left the course"] = (leaver, for_course, leave)
-    out["cancelled"] = (stayer, for_course, cancel)
-    return out
+    scenarios["left the course"] = (leaver, course_show, leave)
+    scenarios["cancelled"] = (remaining, course_show, cancel)
+    return scenarios
 
 
 def seconds_until_denied(school, person, show, action):
@@ -122,7 +126,7 @@ def seconds_until_denied(school, person, show, action):
 
 
 def inject_outages(world, seconds):
-    """Each of these in turn, within `seconds`."""
+    """Within `seconds`, restarts stage, kills it, refuses database connections, and locks the viewing sessions."""
 
     def allow_connections(allowed):
         with world.connect_to_server("postgres") as server:
@@ -175,7 +179,7 @@ def watch_during_outages(school, show, edges):
         f" one viewer at most {worst:.1f} s off",
         flush=True,
     )
-    assert set(statuses) == {200}, "a viewer has noticed"
+    assert set(statuses) == {200}, "a viewer got an error"
     return worst, error, longest
 
 
@@ -219,10 +223,12 @@ def streaming(school, show):
 
 
 def test_edge_refuses_soon_after_access_ends(school, show):
-    for_course = add_live_show(school, (), audience="course")
-    ends = access_loss_scenarios(school, show, for_course)
-    with streaming(school, for_course), concurrent.futures.ThreadPoolExecutor(len(ends)) as threads:
-        rejections = dict(zip(ends, threads.map(lambda end: seconds_until_denied(school, *end), ends.values())))
+    course_show = add_live_show(school, (), audience="course")
+    scenarios = access_loss_scenarios(school, show, course_show)
+    with streaming(school, course_show), concurrent.futures.ThreadPoolExecutor(len(scenarios)) as threads:
+        rejections = dict(
+            zip(scenarios, threads.map(lambda scenario: seconds_until_denied(school, *scenario), scenarios.values()))
+        )
     print(
         "seconds until the edge refuses: "
         + ", ".join(f"{cause} {seconds:.1f}" for cause, seconds in rejections.items()),
@@ -234,7 +240,7 @@ def test_edge_refuses_soon_after_access_ends(school, show):
 
 def test_forged_tokens_do_not_reach_stage(school, show):
     invented = Viewer(school.media.edge_url, show, "")
-    before = school.world.metric("stage", QUESTIONS)
+    before = school.world.metric("stage", AUTHORIZATIONS_METRIC)
 
     async def send():
         for _ in range(5000):
@@ -242,9 +248,11 @@ def test_forged_tokens_do_not_reach_stage(school, show):
             await invented.get("index.m3u8")
 
     run_concurrently(send())
-    asked = school.world.metric("stage", QUESTIONS) - before
-    print(f"5000 invented tokens: statuses {dict(invented.statuses)}, {asked:.0f} questions at stage", flush=True)
-    assert not asked and invented.statuses[403] == 5000, "invented tokens reach stage"
+    authorizations = school.world.metric("stage", AUTHORIZATIONS_METRIC) - before
+    print(
+        f"5000 invented tokens: statuses {dict(invented.statuses)}, {authorizations:.0f} requests at stage", flush=True
+    )
+    assert not authorizations and invented.statuses[403] == 5000, "invented tokens reach stage"
 
 
 def test_viewers_do_not_notice_outages(school, show, second_gate_port):
@@ -259,12 +267,12 @@ def test_viewers_do_not_notice_outages(school, show, second_gate_port):
 def test_two_instances_authorise_the_same_tokens(school, show, second_gate_port):
     """Both instances are asked about the same tokens, in different orders."""
     viewers, ports = create_viewers(school, show, 5 * VIEWERS), (school.media.gate_port, second_gate_port)
-    ends = time.monotonic() + SECONDS / 9
+    ends_at = time.monotonic() + SECONDS / 9
 
     async def request_authorizations(port):
         reader, writer = await asyncio.open_connection("127.0.0.1", port)
         responses = 0
-        while time.monotonic() < ends:
+        while time.monotonic() < ends_at:
             viewer = random.choice(viewers)
             writer.write(
                 f"GET /may-watch HTTP/1.1\r\nHost: gate\r\nX-Media-Token: {school.media.token}\r\nX-Token:"

@@ -35,7 +35,7 @@ parsed = functools.cache(json.loads)  # one thread simulates all viewers, and it
 class ChatViewer:
     def __init__(self, viewer, delay):
         self.viewer, self.delay, self.next, self.sums = viewer, delay, 0, None
-        self.got = []  # (number, text, when)
+        self.received = []  # (number, text, when)
 
     async def follow(self):
         while True:
@@ -44,7 +44,7 @@ class ChatViewer:
                 await asyncio.sleep(0.5 + random.random() / 2)
                 continue
             batch, now = parsed(body), time.monotonic()
-            self.got += [(m["number"], m["text"], now) for m in batch["messages"]]
+            self.received += [(m["number"], m["text"], now) for m in batch["messages"]]
             self.next, self.sums = batch["n"] + 1, batch["reactions"]
             if self.delay:
                 await asyncio.sleep(self.delay)
@@ -60,7 +60,7 @@ def submit_with_retries(work, *args, **fields):
         except ConnectionError:
             pass
         wait(0.5)
-    raise Failed("a form was never taken")
+    raise Failed("a form was never accepted")
 
 
 class ChatLoadTest:
@@ -104,14 +104,16 @@ class ChatLoadTest:
             submit_with_retries(chat.send_message, person, self.show, text)
             submit_with_retries(chat.send_reactions, person, self.show, heart="3")
 
-    async def wait_for_viewers(self, what, holds):
-        await asyncio.to_thread(eventually, 120, f"every viewer has {what}", lambda: all(map(holds, self.viewers)), 0.2)
+    async def wait_for_viewers(self, description, holds):
+        await asyncio.to_thread(
+            eventually, 120, f"every viewer has {description}", lambda: all(map(holds, self.viewers)), 0.2
+        )
 
     async def run_round(self, name, *meanwhile):
         """Returns the 95th percentiles of the delays of near and far viewers in seconds, and the requests a second."""
-        run, known = asyncio.get_running_loop().run_in_executor, len(self.sent)
+        run, earlier_count = asyncio.get_running_loop().run_in_executor, len(self.sent)
         texts = [(f"{name} {ordinal}", ordinal / 4) for ordinal in range(4 * SECONDS)]
-        asked, started_at, worked = self.total_batch_requests(), time.monotonic(), time.thread_time()
+        requests_before, started_at, cpu_before = self.total_batch_requests(), time.monotonic(), time.thread_time()
         await asyncio.gather(
             *(run(self.threads, work) for work in meanwhile),
             *(
@@ -119,23 +121,23 @@ class ChatLoadTest:
                 for ordinal, person in enumerate(self.writers)
             ),
         )
-        pace = (self.total_batch_requests() - asked) / (time.monotonic() - started_at)
-        busy = (time.thread_time() - worked) / (time.monotonic() - started_at)
+        request_rate = (self.total_batch_requests() - requests_before) / (time.monotonic() - started_at)
+        busy = (time.thread_time() - cpu_before) / (time.monotonic() - started_at)
         self.taps += 3 * len(texts)
         await self.wait_for_viewers(
             "all messages, and sums that equal the taps",
-            lambda v: len(v.got) >= len(self.sent) and v.sums["heart"] == self.taps,
+            lambda v: len(v.received) >= len(self.sent) and v.sums["heart"] == self.taps,
         )
         for viewer in self.viewers:
-            assert [number for number, _, _ in viewer.got] == list(range(1, len(self.sent) + 1)) and {
-                text for _, text, _ in viewer.got
-            } == set(self.sent), f"a message is lost, doubled or out of order: {viewer.got}"
+            assert [number for number, _, _ in viewer.received] == list(range(1, len(self.sent) + 1)) and {
+                text for _, text, _ in viewer.received
+            } == set(self.sent), f"a message is lost, doubled or out of order: {viewer.received}"
         near, far = (
             sorted(
                 when - self.sent[text]
                 for viewer in self.viewers
                 if bool(viewer.delay) == is_far
-                for _, text, when in viewer.got[known:]
+                for _, text, when in viewer.received[earlier_count:]
             )
             for is_far in (False, True)
         )
@@ -143,10 +145,10 @@ class ChatLoadTest:
         print(
             f"{name}: {len(self.viewers)} viewers, {len(texts)} messages, p50 {near[len(near) // 2]:.2f} s,"
             f" p95 {p95:.2f} s "
-            f"(far viewers {far_p95:.2f} s), {pace:.1f} questions/s, {self.taps} taps = sums;"
+            f"(far viewers {far_p95:.2f} s), {request_rate:.1f} requests/s, {self.taps} taps = sums;"
             f" the viewers took {busy:.0%} of a core"
         )
-        return p95, far_p95, pace
+        return p95, far_p95, request_rate
 
     async def run_both_rounds(self):
         following = [asyncio.create_task(viewer.follow()) for viewer in self.viewers]
@@ -181,10 +183,10 @@ def test_every_viewer_gets_every_message_in_time(load_generator):
             ChatViewer(viewer, 0.6 if ordinal % 10 == 0 else 0)
             for ordinal, viewer in enumerate(create_viewers(school, show, VIEWERS))
         ]
-        (p95, far_p95, calm_pace), (_, _, killed_pace) = asyncio.run(
+        (p95, far_p95, calm_rate), (_, _, rate_under_kills) = asyncio.run(
             ChatLoadTest(school, show, writers, viewers).run_both_rounds()
         )
-        assert 0 < calm_pace <= 5 and killed_pace <= 5, "the daemons got more than 5 questions a second"
+        assert 0 < calm_rate <= 5 and rate_under_kills <= 5, "the daemons got more than 5 requests a second"
         world.assert_no_crashes()
         if not is_sanitized("stage"):
             assert p95 <= 1.2 and far_p95 <= 3, "messages took too long"

@@ -68,7 +68,7 @@ def cpu_seconds(pids):
 
 
 def watch(school, show, audiences, watched=(), is_too_many=False):
-    """`audiences` is {an edge's URL: its viewers}. Returns how many viewers each edge serves whole, the bits a
+    """`audiences` is {an edge's URL: its viewers}. Returns how many viewers each edge serves fully, the bits a
     second, and the cores that each list of processes in `watched` uses. A failed request is an error, unless the
     edges get too many on purpose."""
     folder, runs = school.world.log_dir, []
@@ -76,7 +76,7 @@ def watch(school, show, audiences, watched=(), is_too_many=False):
     (folder / "viewer.lua").write_text(VIEWER)
     for n, (url, viewers) in enumerate(audiences.items()):
         (folder / f"viewers{n}").write_text(
-            "".join(f"/media/{one.token}/{one.show_id}/ {one.address}\n" for one in viewers)
+            "".join(f"/media/{viewer.token}/{viewer.show_id}/ {viewer.address}\n" for viewer in viewers)
         )
         runs.append(
             subprocess.Popen(
@@ -161,7 +161,7 @@ def measure_costs(school, show, peer):
         pid_with_children(world.processes[name].pid) for name in ("edge", "stage", "origin", "peer")
     )
     viewers, rounds = create_viewers(school, show, VIEWERS), []
-    for _ in range(ROUNDS):  # in turns, so that both have the same bad moments
+    for _ in range(ROUNDS):  # in turns, so that the machine's noise affects both
         database = [
             pid
             for pid, in world.sql(
@@ -214,7 +214,7 @@ def measure_https(school, show):
     }
     audiences = {url.replace("http:", "https:"): create_viewers(school, show, VIEWERS // 2) for url in urls.values()}
     rounds = []
-    for _ in range(ROUNDS):  # side by side, so that both have the same bad moments
+    for _ in range(ROUNDS):  # side by side, so that the machine's noise affects both
         served, _, cores = watch(
             school, show, audiences, [pid_with_children(world.processes[name].pid) for name in urls]
         )
@@ -232,11 +232,11 @@ def measure_https(school, show):
 def cpu_limited_cgroup(pids):
     """A control group of version 1 or 2, whose processes get SHARE of a core."""
     root = pathlib.Path("/sys/fs/cgroup")
-    is_old = (root / "cpu" / "cpu.cfs_quota_us").exists()
-    group = (root / "cpu" if is_old else root) / f"coursegate-edge-{pids[0]}"
+    is_version_1 = (root / "cpu" / "cpu.cfs_quota_us").exists()
+    group = (root / "cpu" if is_version_1 else root) / f"coursegate-edge-{pids[0]}"
     group.mkdir()
     try:
-        (group / ("cpu.cfs_quota_us" if is_old else "cpu.max")).write_text(str(int(SHARE * 100_000)))
+        (group / ("cpu.cfs_quota_us" if is_version_1 else "cpu.max")).write_text(str(int(SHARE * 100_000)))
         for pid in pids:
             (group / "cgroup.procs").write_text(str(pid))
         yield
@@ -300,13 +300,13 @@ def test_viewers_are_cheap_and_edges_scale():
             in_all, at_edge = measure_costs(school, show, peer)
             share = measure_https(school, show)
             can_limit = os.access("/sys/fs/cgroup", os.W_OK)
-            times = measure_two_edges(school, show, peer, at_edge) if can_limit else None
+            speedup = measure_two_edges(school, show, peer, at_edge) if can_limit else None
         world.assert_no_crashes()
         if is_sanitized("stage"):
             print("built with sanitizers: not judged")
         else:
             assert in_all <= 0.0003
             assert share >= 0.8
-            assert not can_limit or times >= 1.9
+            assert not can_limit or speedup >= 1.9
         if not can_limit:
             print("two edges were not measured: this user may not make control groups")

@@ -36,6 +36,7 @@ def school():
 
 @pytest.fixture
 def held():
+    """held(resource) keeps a connection or an encoder open until the test ends."""
     with contextlib.ExitStack() as connections:
         yield connections.enter_context
 
@@ -80,7 +81,7 @@ def test_idle_connections_displace_only_each_other(school, scheme, held):
         assert [attacks.wait_for_close(idle[n], 1) for n in (0, -1)] == ["cut", "held"]
         slow.sendall(conversation[-1:])
         starting.wait_for_state("rehearsal")
-        assert [attacks.wait_for_close(one, 15) for one in idle[-3:-1]] == ["cut", "cut"]
+        assert [attacks.wait_for_close(connection, 15) for connection in idle[-3:-1]] == ["cut", "cut"]
         assert running.history() == ["rehearsal"]
 
 
@@ -143,11 +144,13 @@ def test_operator_is_told_of_a_crash_and_of_the_connected_events(school, held):
 
     def reports():
         return [
-            one for one in school.world.gateway("GET", "/v1/problems")["problems"] if one["kind"] == "origin_crashes"
+            problem
+            for problem in school.world.gateway("GET", "/v1/problems")["problems"]
+            if problem["kind"] == "origin_crashes"
         ]
 
     report = str(eventually(30, "the crash is reported", reports, every=0.3))
-    assert [str(one.id) in report for one in (culprit, studio, idle)] == [True, True, False]
+    assert [str(stream.id) in report for stream in (culprit, studio, idle)] == [True, True, False]
 
 
 def test_hanging_guard_is_reported(school):

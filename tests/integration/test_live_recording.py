@@ -22,7 +22,7 @@ from support.world import COURSE, World, call, eventually, wait
 pytestmark = [pytest.mark.long("live"), pytest.mark.optimised, pytest.mark.timeout(10 * 60)]
 
 SECONDS = int(os.environ.get("PIECE_SECONDS", 10))
-RATE = 15
+FRAME_RATE = 15
 
 
 @contextlib.contextmanager
@@ -47,20 +47,21 @@ def state_of(school, show):
 
 
 def start_encoder(school, show, colour, state="live"):
-    """An encoder whose video has arrived, in a private preview if `state` is "rehearsal". It counts the frames that it has sent in the file `progress`."""
+    """Returns an encoder once its video has arrived, in a private preview if `state` is "rehearsal". Its frames()
+    gives the number of frames that it has sent."""
     progress = school.world.log_dir / f"{colour}.progress"
     before = segment_files(school, show)
     if state == "live":
         go_live(school, show, "interrupted")  # so that the first frame is live, as after an interruption
     encoder = Encoder(
         ingest_url(school, show),
-        source=f"color={colour}:320x180:{RATE}",
+        source=f"color={colour}:320x180:{FRAME_RATE}",
         more=("-progress", progress, "-stats_period", "0.05"),
     )
     encoder.frames = lambda: int(re.findall(r"^frame=(\d+)$", progress.read_text(), re.M)[-1])
     eventually(
         60,
-        "the image arrives",
+        "the video arrives",
         lambda: set(segment_files(school, show)) - set(before) and state_of(school, show) == state,
     )
     return encoder
@@ -99,15 +100,15 @@ def record_with_interruptions(school):
     world.stop("stage", signal.SIGKILL)
     assert world.sql("select state from stage.recordings") == [("joining",)], "stage was not killed while it joined"
     restart_stage(world)
-    created = await_recording(school, show, state="ready")
-    got = frames_by_colour(download(seller(school), show))
+    recording = await_recording(school, show, state="ready")
+    recorded = frames_by_colour(download(seller(school), show))
     print(
-        f"frames sent {sent}, recorded {got}; {created['seconds']} s, {created['reencoded_segment_count']} segments re-encoded"
+        f"frames sent {sent}, recorded {recorded}; {recording['seconds']} s, {recording['reencoded_segment_count']} segments re-encoded"
     )
     assert (
-        not got["red"]
-        and not created["reencoded_segment_count"]
-        and not any(abs(got[colour] - frames) > RATE for colour, frames in sent.items())
+        not recorded["red"]
+        and not recording["reencoded_segment_count"]
+        and not any(abs(recorded[colour] - frames) > FRAME_RATE for colour, frames in sent.items())
     ), "the recording is not what was sent"
     eventually(
         60, "one copy is left", lambda: not segment_files(school, show) and len(recording_files(school, show)) == 2
@@ -116,7 +117,7 @@ def record_with_interruptions(school):
 
 
 def assert_uploaded_once(school, show):
-    """Boomstream has the file, and stage dies before it knows."""
+    """stage is killed after Boomstream has got the file, and before the response arrives."""
     world = school.world
     world.stop("stage")
     world.gateway("POST", f"/v1/courses/{COURSE}/uploads", {"show_id": show["show_id"], "lesson_id": school.lessons[0]})
@@ -158,18 +159,18 @@ def test_full_disk_stops_the_recording_but_not_the_stream(school):
     is_mounted = school.media.folder.is_mount()
     world, ballast = school.world, school.media.folder / "ballast"
 
-    def fill_disk(share):
+    def fill_disk(free_share):
         if not is_mounted:
-            return restart_stage(world, RECORDING_MIN_FREE_PERCENT="100" if share < 0.1 else "0")
+            return restart_stage(world, RECORDING_MIN_FREE_PERCENT="100" if free_share < 0.1 else "0")
         ballast.write_bytes(b"")
         disk = shutil.disk_usage(ballast.parent)
-        ballast.write_bytes(bytes(max(0, disk.free - int(disk.total * share))))
+        ballast.write_bytes(bytes(max(0, disk.free - int(disk.total * free_share))))
 
     def reported_problems():
         return [
-            fault["kind"]
-            for fault in world.gateway("GET", "/v1/problems")["problems"]
-            if fault["kind"].startswith("recording")
+            problem["kind"]
+            for problem in world.gateway("GET", "/v1/problems")["problems"]
+            if problem["kind"].startswith("recording")
         ]
 
     show = add_live_show(school)
@@ -187,13 +188,13 @@ def test_full_disk_stops_the_recording_but_not_the_stream(school):
         ), "the studio does not say that recording has stopped"
         playlist = school.media.folder / "hls" / show["show_id"] / "index.m3u8"
         before = playlist.read_text()
-        unwanted = eventually(60, "the piece is closed again and again", lambda: segment_files(school, show)[2:])[0]
-        eventually(60, "what comes meanwhile is deleted", lambda: not unwanted.exists())
+        unwanted = eventually(60, "new segments keep coming", lambda: segment_files(school, show)[2:])[0]
+        eventually(60, "a segment from the pause is deleted", lambda: not unwanted.exists())
         assert playlist.read_text() != before and not encoder.is_refused(), "the stream has stopped with the recording"
         fill_disk(1)
         await_recording(school, show, is_paused=False)
         wait(SECONDS / 2)
-        sent = encoder.frames() / RATE
+        sent = encoder.frames() / FRAME_RATE
     if is_mounted:
         fill_disk(0)
     go_live(school, show, "ended")
@@ -201,18 +202,18 @@ def test_full_disk_stops_the_recording_but_not_the_stream(school):
         await_recording(school, show, state="failed", problem="storage_full")
         assert reported_problems() == [
             "recording_failed"
-        ], f"a recording without room, and the faults are {reported_problems()}"
+        ], f"a recording without room, and the problems are {reported_problems()}"
         fill_disk(1)
         page = f"/admin/events/{show['show_id']}/live/recording"
         seller(school).send(page, f"{page}/retry")
-    created = await_recording(school, show, state="ready")
+    recording = await_recording(school, show, state="ready")
     print(
-        f"{'tmpfs' if is_mounted else 'threshold'}: {sent:.1f} s sent, {created['paused_seconds']} s without room,"
-        f" {created['seconds']} s recorded"
+        f"{'tmpfs' if is_mounted else 'threshold'}: {sent:.1f} s sent, {recording['paused_seconds']} s without room,"
+        f" {recording['seconds']} s recorded"
     )
     # a stop and a start, and both numbers are rounded
     assert (
-        abs(sent - created["paused_seconds"] - created["seconds"]) <= 3
+        abs(sent - recording["paused_seconds"] - recording["seconds"]) <= 3
     ), "the recording lacks more than the time without room"
     world.gateway("DELETE", f"/v1/streams/{show['show_id']}/recording")
     eventually(60, "the author's deletion frees the disk", lambda: not recording_files(school, show))
@@ -224,13 +225,13 @@ def test_full_disk_stops_the_recording_but_not_the_stream(school):
 def test_recording_begins_at_go_live_whatever_the_encoders_clock(school):
     """The preview is red. At half speed its six seconds take twelve, so a cut by the clock would drop the rest."""
     show, progress = add_live_show(school), school.world.log_dir / "preview.progress"
-    source = f"color=red:160x90:{RATE}:6[a];color=lime:160x90:{RATE}[b];[a][b]concat"
+    source = f"color=red:160x90:{FRAME_RATE}:6[a];color=lime:160x90:{FRAME_RATE}[b];[a][b]concat"
 
     def wait_for_second(second):
         def frames():
             return int(([0] + re.findall(r"^frame=(\d+)$", progress.read_text(), re.M))[-1])
 
-        eventually(120, f"{second} s are sent", lambda: progress.exists() and frames() >= second * RATE)
+        eventually(120, f"{second} s are sent", lambda: progress.exists() and frames() >= second * FRAME_RATE)
 
     with Encoder(ingest_url(school, show), source=source, speed=0.5, more=("-progress", progress)):
         wait_for_second(6)
@@ -238,5 +239,5 @@ def test_recording_begins_at_go_live_whatever_the_encoders_clock(school):
         wait_for_second(12)
     go_live(school, show, "ended")
     await_recording(school, show, state="ready")
-    got = frames_by_colour(download(seller(school), show))
-    assert not got["red"] and got["lime"] >= 3 * RATE, got
+    recorded = frames_by_colour(download(seller(school), show))
+    assert not recorded["red"] and recorded["lime"] >= 3 * FRAME_RATE, recorded

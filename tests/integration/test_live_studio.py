@@ -38,25 +38,25 @@ BAD_SETTINGS = [
     (["silence"], {"more": ["-af", "volume=0"]}),
     (["too_loud"], {"more": ["-af", "volume=20"]}),
 ]
-late = []
+missed_goals = []
 
 
-def check_duration(what, goal, until):
+def check_duration(label, goal, until):
     started_at = time.monotonic()
     until()
     elapsed = time.monotonic() - started_at
-    print(f"{what}: {elapsed:.1f} s (goal {goal} s)", flush=True)
+    print(f"{label}: {elapsed:.1f} s (goal {goal} s)", flush=True)
     if elapsed > goal:
-        late.append(what)
+        missed_goals.append(label)
 
 
 def check_bad_encoders(studio, url):
     """Each encoder replaces the one before, which hangs. Viewers never read "back in a moment"."""
-    with Encoder(url) as before:
+    with Encoder(url) as previous:
         check_duration("start → the studio says that all is fine", 8, studio.wait_for_encoder_stats)
         studio.start()
         for findings, settings in BAD_SETTINGS:
-            before.hang()
+            previous.hang()
             encoder = Encoder(url, **settings)
             try:
                 check_duration(
@@ -65,12 +65,12 @@ def check_bad_encoders(studio, url):
                     lambda: studio.wait_for_encoder_stats(*findings),
                 )
             finally:
-                before.kill()
-                before = encoder
+                previous.kill()
+                previous = encoder
         assert studio.history() == ["rehearsal", "live"], studio.history()
-        before.hang()
-        check_duration("the encoder hangs → away", 13, lambda: studio.wait_for_state("interrupted"))
-        before.kill()
+        previous.hang()
+        check_duration("the encoder hangs → interrupted", 13, lambda: studio.wait_for_state("interrupted"))
+        previous.kill()
 
 
 def check_unauthorized_encoders(studio, url):
@@ -85,7 +85,7 @@ def check_unauthorized_encoders(studio, url):
         assert (
             studio.history() == states and studio.status()["encoder_statistics"]
         ), "a stranger has disturbed the stream"
-    check_duration("the encoder dies → away", 1, lambda: studio.wait_for_state("interrupted"))
+    check_duration("the encoder dies → interrupted", 1, lambda: studio.wait_for_state("interrupted"))
 
 
 def check_origin_crash(school, studio, url):
@@ -93,8 +93,8 @@ def check_origin_crash(school, studio, url):
     with Encoder(url):
         studio.wait_for_encoder_stats()
         media.kill("origin")
-        check_duration("the origin is killed → away", 10, lambda: studio.wait_for_state("interrupted"))
-    eventually(60, "the studio says that the origin is away", lambda: studio.status()["is_origin_down"], every=0.3)
+        check_duration("the origin is killed → interrupted", 10, lambda: studio.wait_for_state("interrupted"))
+    eventually(60, "the studio says that the origin is down", lambda: studio.status()["is_origin_down"], every=0.3)
     certificate, key = write_certificate(world.log_dir)
     media.start_origin(RTMPS_CERTIFICATE=certificate, RTMPS_KEY=key, RTMPS_PORT=str(port))
     with Encoder(url.replace(media.rtmp_url, f"rtmps://127.0.0.1:{port}/live")):
@@ -106,7 +106,7 @@ def check_no_false_alarms(school, studio, url):
     """Changes of scene make segments of 1.0 to 1.7 s, and stage is killed meanwhile."""
     since = studio.column("encoder_connected_at")
     with Encoder(url, rate=10, more=("-force_key_frames", "expr:eq(mod(n,27),7)")):
-        eventually(60, "the encoder is taken", lambda: studio.column("encoder_connected_at") not in (since, None))
+        eventually(60, "the encoder is accepted", lambda: studio.column("encoder_connected_at") not in (since, None))
         studio.wait_for_encoder_stats()
         for reading in range(30):
             if reading == 10:
@@ -136,7 +136,7 @@ def check_stage_outage(school, studio, url):
     wait(22)  # the origin gives its hook up after 20 s
     assert studio.column("state") == "live"
     world.start(daemon, **settings)
-    check_duration("stage is back, the hook is lost → away", 3, lambda: studio.wait_for_state("interrupted"))
+    check_duration("stage is back, the hook is lost → interrupted", 3, lambda: studio.wait_for_state("interrupted"))
 
 
 def check_cancellation(school, studio, url):
@@ -162,4 +162,4 @@ def test_studio_follows_a_stream_through_failures():
             step(school, studio, url)
         world.assert_no_crashes()
         if not is_sanitized("stage"):
-            assert not late, f"too late: {'; '.join(late)}"
+            assert not missed_goals, f"too late: {'; '.join(missed_goals)}"

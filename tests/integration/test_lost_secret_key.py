@@ -57,11 +57,11 @@ def enter_payment_keys(seller):
 
 
 def problems(world):
-    return {one["kind"] for one in world.gateway("GET", "/v1/problems")["problems"]}
+    return {problem["kind"] for problem in world.gateway("GET", "/v1/problems")["problems"]}
 
 
 def live_codes(world):
-    return {one["hash"] for one in world.buyers() if one["live"] and not one["email"].startswith("visitors-")}
+    return {buyer["hash"] for buyer in world.buyers() if buyer["live"] and not buyer["email"].startswith("visitors-")}
 
 
 def wait_until_playing(student, lesson):
@@ -209,8 +209,12 @@ def test_subscriptions_outlast_their_grace_without_payment_keys():
         for day in range(6):
             shop.jump_to(due + day * DAY)
             eventually(60, "billing has looked at them", lambda: not world.sql(is_late))
-        for who in subscribers:
-            assert (shop.state(who).state, shop.has_access(who), len(shop.periods(who))) == ("active", True, 1)
+        for subscriber in subscribers:
+            assert (shop.state(subscriber).state, shop.has_access(subscriber), len(shop.periods(subscriber))) == (
+                "active",
+                True,
+                1,
+            )
         enter_payment_keys(shop.visit(AUTHOR))
         shop.run_until(due + 7 * DAY)
-        assert [len(shop.periods(who)) for who in subscribers] == [2, 2]
+        assert [len(shop.periods(subscriber)) for subscriber in subscribers] == [2, 2]

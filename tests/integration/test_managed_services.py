@@ -15,7 +15,7 @@ from support.world import TOKEN, call, eventually
 
 pytestmark = pytest.mark.newest_servers
 LONG = pytest.mark.long("managed")
-CORE_QUEUES = 2 + 7 * sum(len(one["queues"]) for one in slices.declarations([]).values())
+CORE_QUEUES = 2 + 7 * sum(len(declared["queues"]) for declared in slices.declarations([]).values())
 
 
 @pytest.fixture
@@ -155,11 +155,13 @@ def test_all_modules_fit_with_smaller_pools(school):
     school.run_daemons(services.daemons())
     open_videos(school, 10)
     eventually(60, "the connections that slice.json declares", lambda: servers.connections() == 18)
-    held = [f"{daemon} {role}" for daemon in services.daemons() for role in ("consumer", "publisher")]
-    held.remove("monitor consumer")  # It has no queue.
-    held.append("coursegate-ctl keep-queues caretaker")
-    eventually(60, f"only the broker connections {held}", lambda: servers.broker_connection_names() == sorted(held))
-    assert not [one for one in school.findings() if one.startswith(("database", "broker"))]
+    expected = [f"{daemon} {role}" for daemon in services.daemons() for role in ("consumer", "publisher")]
+    expected.remove("monitor consumer")  # It has no queue.
+    expected.append("coursegate-ctl keep-queues caretaker")
+    eventually(
+        60, f"only the broker connections {expected}", lambda: servers.broker_connection_names() == sorted(expected)
+    )
+    assert not [finding for finding in school.findings() if finding.startswith(("database", "broker"))]
     assert servers.refused_connections() == 0
 
 
@@ -168,7 +170,7 @@ def test_doctor_compares_needs_with_limits(school):
     servers = school.servers
     school.install()
     servers.limit_database(0)
-    assert any("close other clients, or raise the limit" in one for one in school.findings())
+    assert any("close other clients, or raise the limit" in finding for finding in school.findings())
     servers.limit_database(22)
     school.run_daemons()
 
@@ -180,10 +182,11 @@ def test_doctor_compares_needs_with_limits(school):
     servers.limit_broker(connections=13)  # RabbitMQ 3.10 may admit one too many in a burst.
     # The broker closes keep-queues' second connection while it is idle.
     eventually(60, "only the daemons and keep-queues are connected", lambda: servers.broker_connections() in (9, 10))
-    assert not [one for one in school.findings() if one.startswith("broker")]  # A probe would reach the limit.
+    # A probe would reach the limit.
+    assert not [finding for finding in school.findings() if finding.startswith("broker")]
     school.kill_daemons()
     eventually(60, "the daemons are gone", lambda: servers.broker_connections() == 0)
-    database, broker = (one for one in school.findings() if one.startswith(("database", "broker")))
+    database, broker = (finding for finding in school.findings() if finding.startswith(("database", "broker")))
     assert "up to 21 connections are needed, and 20 are allowed; set DATABASE_CONNECTIONS=3" in database
     assert broker.startswith("broker: up to 15 connections are needed, and ")
 
@@ -218,8 +221,11 @@ def test_roles_made_beforehand_are_isolated(school):
     for number, daemon in enumerate(slices.CORE):
         servers.sql(f"create role {servers.name}_{number} login password '{servers.password}'")
         urls[daemon] = servers.database_url.replace(servers.name, f"{servers.name}_{number}", 1)
-    given = [f"DATABASE_URL_{services.env_var_name(daemon)}={url}" for daemon, url in urls.items()]
-    assert "share the owner's login" not in school.install(*(word for one in given for word in ("--set", one))).stdout
+    settings = [f"DATABASE_URL_{services.env_var_name(daemon)}={url}" for daemon, url in urls.items()]
+    assert (
+        "share the owner's login"
+        not in school.install(*(word for setting in settings for word in ("--set", setting))).stdout
+    )
     school.ctl("rotate-logins")
     school.run_daemons()
     open_videos(school, 1)
@@ -230,4 +236,4 @@ def test_roles_made_beforehand_are_isolated(school):
 
     assert "import_definitions" in school.install("--separate-logins", check=False).stderr
     permissions = json.loads(school.ctl("definitions").stdout)["permissions"]
-    assert [one["vhost"] for one in permissions] == [servers.name] * 5
+    assert [entry["vhost"] for entry in permissions] == [servers.name] * 5

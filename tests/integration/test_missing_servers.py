@@ -11,7 +11,7 @@ pytestmark = pytest.mark.modules()
 
 
 class Link:
-    """The daemons' way to a server, which begins closed."""
+    """A TCP proxy between the daemons and a server. It refuses connections until open()."""
 
     def __init__(self, world, url):
         self.world, self.port = world, free_port()

@@ -177,7 +177,7 @@ def test_disabling_beside_running_daemons_leaves_nothing_behind(operator):
     eventually(60, "keep-queues follows the migration", lambda: "MODULES differs" in world.log("keep-queues"))
     port = str(world.admin_ports["stepik-sync"])
     doctor = json.loads(world.ctl("doctor", "--json", check=False, env={"ADMIN_PORT_STEPIK_SYNC": port}).stdout)
-    assert [one["message"] for one in doctor["findings"] if one["runbook"].endswith("#modulesdiffer")] == [
+    assert [finding["message"] for finding in doctor["findings"] if finding["runbook"].endswith("#modulesdiffer")] == [
         "MODULES lists billing,fulfilment, but the database has no module",
         "stepik-sync was started with different modules",
     ]
@@ -201,9 +201,9 @@ def test_killed_command_can_be_completed_or_undone(verb, opposite):
     step = int(os.environ.get("CRASHPOINT_STEP", 100))
     with new_installation(f"crash-modules-{verb}") as operator:
         expected = {}
-        for one in verb, opposite:
-            operator.run("modules", one, "billing")
-            expected[one] = operator.state()
+        for action in verb, opposite:
+            operator.run("modules", action, "billing")
+            expected[action] = operator.state()
         for ordinal, at in enumerate(itertools.count(random.randint(1, step), step)):
             print(f"killed before call {at}")
             killed = operator.attempt("modules", verb, "billing", LD_PRELOAD=crash_library(), CRASHPOINT_AT=str(at))
@@ -211,7 +211,7 @@ def test_killed_command_can_be_completed_or_undone(verb, opposite):
                 break
             assert killed.returncode == -signal.SIGKILL, killed.stderr
             assert_billing_is_connected_if_it_can_write(operator)
-            for one in (verb, opposite) if ordinal % 2 else (opposite,):
-                operator.run("modules", one, "billing")
-                assert operator.state() == expected[one]
+            for action in (verb, opposite) if ordinal % 2 else (opposite,):
+                operator.run("modules", action, "billing")
+                assert operator.state() == expected[action]
         assert ordinal > 0

@@ -52,7 +52,7 @@ def test_modules_catch_up_without_old_notifications_or_false_alarms():
         (issued,) = eventually(120, "the old passes earn a certificate", lambda: events(world, "certificate_issued"))
         assert issued["user_id"] == earlier["id"]
 
-        # A later student does cause all that the earlier one must not, and comes behind that one in every queue.
+        # A later student does cause notifications and webhooks. Any about the earlier student would arrive before them.
         later = school.add_person()
         school.finish(later)
         points = "select count(*), count(distinct points) from rewards.leaderboard_entries where points > 0"

@@ -12,7 +12,7 @@ def test_instances_share_the_work_and_repeat_no_call():
         "two_of_each",
         passes=60,
         seconds=6,
-        bad_days=no_disruption,
+        disrupt=no_disruption,
         share=0,
         instances=[("stepik-sync", "stepik-sync-2"), ("boomstream-grant", "boomstream-grant-2")],
     )

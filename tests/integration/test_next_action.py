@@ -99,13 +99,13 @@ def study(school, student):
     world = school.world
     for course, progress in student.courses.items():
         enrol_in(world, course, student.stepik_id)
-        who, lessons = {"course": course, "user": student.stepik_id}, school.videos[course]
+        target, lessons = {"course": course, "user": student.stepik_id}, school.videos[course]
         for lesson in lessons[: progress.passed]:
-            world.control("POST", "/pass", {**who, "lesson": lesson})
+            world.control("POST", "/pass", {**target, "lesson": lesson})
         if progress.has_begun_tasks:
             tasks = "select step_id from learning.stepik_steps where lesson_id = %s and gradable order by position"
             for (step,) in world.sql(tasks, lessons[progress.passed])[:-1]:
-                world.control("POST", "/pass", {**who, "step": step})
+                world.control("POST", "/pass", {**target, "step": step})
 
 
 def wait_for_videos(school, student, is_final):

@@ -58,7 +58,7 @@ def await_failing(world, parts):
 
 
 def doctor_findings(world):
-    return [one["message"] for one in json.loads(world.ctl("doctor", "--json", check=False).stdout)["findings"]]
+    return [finding["message"] for finding in json.loads(world.ctl("doctor", "--json", check=False).stdout)["findings"]]
 
 
 @contextlib.contextmanager
@@ -212,8 +212,10 @@ def test_a_filling_disk_fails_the_check_and_the_admin_gets_an_email(world_on_sma
     add_admin(world)
     fill(small_disk, free_bytes=15_000_000)
     await_failing(world, ["disk"])
-    eventually(LIMIT_SECONDS, "the email arrives", lambda: any("disk is almost full" in one for one in subjects))
-    assert len([one for one in doctor_findings(world) if "disk" in one]) == 1
+    eventually(
+        LIMIT_SECONDS, "the email arrives", lambda: any("disk is almost full" in subject for subject in subjects)
+    )
+    assert len([finding for finding in doctor_findings(world) if "disk" in finding]) == 1
     (small_disk / "filler").unlink()
     await_failing(world, [])
 

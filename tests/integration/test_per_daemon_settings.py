@@ -14,10 +14,10 @@ from support.world import ROOT, services
 
 KEEPER = "keep-queues"
 DAEMONS = (*services.daemons(), KEEPER)
-# Without a daemon's name these are the operator's.
+# Each daemon has its own, with its name as a suffix. Without a suffix, they are the operator's.
 OWN = ("DATABASE_URL", "AMQP_URL", "GATEWAY_TOKEN", "INTERNAL_PORT", "ADMIN_PORT")
 BOTS = {"TELEGRAM_BOTS": "dev"}  # makes two daemons read more settings
-FIRST = (
+FIRST_SETTINGS = (
     "APP_URL TELEGRAM_BOT_TOKEN SMTP_URL MAIL_FROM STEPIK_LOGIN_CLIENT_ID STEPIK_LOGIN_CLIENT_SECRET MODULES".split()
 )
 
@@ -33,8 +33,8 @@ def name_in_file(daemon, name):
     return f"{name}_{services.env_var_name(daemon)}" if name in OWN and daemon != KEEPER else name
 
 
-def divide(work, daemon):
-    # systemd gives the command the part from the last start
+def split_settings(work, daemon):
+    # systemd runs the command with the daemon's settings from its last start, which must be ignored.
     stale = {
         "AMQP_URL": "stale",
         name_in_file(daemon, "DATABASE_URL"): "stale",
@@ -51,7 +51,7 @@ def divide(work, daemon):
 
 
 def read_daemon_settings(work, daemon):
-    done, path = divide(work, daemon), work / "run" / f"{daemon}.env"
+    done, path = split_settings(work, daemon), work / "run" / f"{daemon}.env"
     assert (
         done.returncode == 0 and not done.stdout
     ), f"split-settings {daemon}: exit {done.returncode}\n{done.stdout}{done.stderr}"
@@ -65,7 +65,7 @@ def check_daemon_settings(daemon, names, part, values):
             assert daemon == "web-gateway", f"{daemon} reads {name}"
             listed = set(re.findall(r"<(\w+)>", part.pop(name, "")))
             assert listed and all(
-                one.startswith(("GATEWAY_TOKEN_", "INTERNAL_PORT_")) for one in listed
+                source.startswith(("GATEWAY_TOKEN_", "INTERNAL_PORT_")) for source in listed
             ), f"{name} is made of {listed}"
         else:
             found = part.pop(name, None)
@@ -135,7 +135,7 @@ def test_systemd_skips_only_a_module_that_a_valid_file_omits(tmp_path, modules, 
 @pytest.mark.usefixtures("values")
 def test_a_missing_file_stops_only_its_daemon(tmp_path):
     (tmp_path / "DATABASE_URL_BILLING").unlink()
-    refused = divide(tmp_path, "billing")
+    refused = split_settings(tmp_path, "billing")
     assert refused.returncode == 1
     assert f"{tmp_path}/DATABASE_URL_BILLING, which cannot be read" in refused.stderr
     read_daemon_settings(tmp_path, "monitor")
@@ -156,7 +156,7 @@ def test_an_old_file_with_all_modules_becomes_short_and_keeps_its_values(setting
         [program("coursegate-ctl"), "settings", *form], env=env, capture_output=True, text=True, timeout=60, check=True
     )
     assert done.stdout.count("\n") <= 120
-    assert re.findall(r"^#?(\w+)=", done.stdout, re.M)[:7] == FIRST
+    assert re.findall(r"^#?(\w+)=", done.stdout, re.M)[:7] == FIRST_SETTINGS
     written = dict(re.findall(r"^(\w+)=(.*)", done.stdout, re.M))
     assert (own if form else values).items() <= written.items()  # compose.yaml sets the ports
     (warning,) = done.stderr.splitlines()
@@ -165,4 +165,4 @@ def test_an_old_file_with_all_modules_becomes_short_and_keeps_its_values(setting
 
 def test_the_file_for_kubernetes_begins_with_the_same_settings():
     guide = (ROOT / "docs/operations/kubernetes.md").read_text("utf-8")
-    assert re.findall(r"^#?(\w+)=", guide, re.M)[:7] == FIRST
+    assert re.findall(r"^#?(\w+)=", guide, re.M)[:7] == FIRST_SETTINGS

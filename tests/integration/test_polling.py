@@ -92,7 +92,7 @@ def test_a_submission_unlocks_a_video_and_its_answer_is_neither_stored_nor_logge
         enable_sign_in(world)
         world.start_all(stepik_sync={"LOG_LEVEL": "debug"})
         make_free(world)
-        _, lesson, *others = (one["lesson"] for one in world.control("GET", "/subscriptions")["lessons"])
+        _, lesson, *others = (entry["lesson"] for entry in world.control("GET", "/subscriptions")["lessons"])
         for other in others:
             world.control("POST", "/course/remove-lesson", {"lesson": other})
         students = [student for student, _ in world.enrol(3, accounts=False)]

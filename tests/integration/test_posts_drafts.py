@@ -24,13 +24,13 @@ def test_hostile_drafts_publish_no_wrong_fact():
             publisher={"MODEL_MAX_TOKENS_PER_DAY": "1000000000"},
             telegram_bot={"TELEGRAM_CHAT_MESSAGES_PER_SECOND": "0", "TELEGRAM_GROUP_MESSAGES_PER_MINUTE": "0"},
         )
-        set_limits(school, 0, 0)
+        set_limits(school, per_second=0, per_minute=0)
         show = add_show(school)
         chat, channel_id = connect_channel(school)
         with concurrent.futures.ThreadPoolExecutor(4) as authors:  # an author may have four open drafts
             outcomes = list(
                 authors.map(
-                    lambda response, n: draft_and_approve(school, show, channel_id, response, n % 4 != 0),
+                    lambda response, n: draft_and_approve(school, show, channel_id, response, is_stubborn=n % 4 != 0),
                     itertools.islice(hostile_responses(), RESPONSES),
                     itertools.count(),
                 )

@@ -20,7 +20,7 @@ pytestmark = [pytest.mark.long("posts"), pytest.mark.optimised, pytest.mark.time
 
 CHANNELS, PER_MINUTE = 10, 20
 PUBLISHERS = ("publisher", "publisher-2")
-EACH = int(os.environ.get("POSTS", 1000)) // CHANNELS
+POSTS_PER_CHANNEL = int(os.environ.get("POSTS", 1000)) // CHANNELS
 
 
 def count_unsent(world):
@@ -29,21 +29,21 @@ def count_unsent(world):
 
 def send_burst(school, chats, channel_ids):
     """Returns by how many seconds the last post was late."""
-    world, product, chance = school.world, put_product(school), random.Random(37)
+    world, product, rng = school.world, put_product(school), random.Random(37)
     world.control(
         "POST", "/faults", {"target": "telegram", "path": "/sendMessage", "kind": "drop_after", "share": 0.03}
     )
     for channel_id in channel_ids:
-        schedule_posts(school, product, [channel_id], in_seconds=3600, count=EACH)
+        schedule_posts(school, product, [channel_id], in_seconds=3600, count=POSTS_PER_CHANNEL)
     world.sql("update posts.posts set send_at = now() + interval '6 seconds' where state = 'approved'")
     wait(6)
-    limit = time.monotonic() + EACH * 60 / PER_MINUTE + 600
+    limit = time.monotonic() + POSTS_PER_CHANNEL * 60 / PER_MINUTE + 600
     while count_unsent(world):
         assert time.monotonic() <= limit and not world.sql(
             "select 1 from posts.placements where state not in ('waiting', 'requested', 'sent')"
         ), f"not all posts go out: {world.sql('select state, reason, count(*) from posts.placements group by 1, 2')}"
-        if world.sql("select 1 from posts.posts where state = 'approved'") or chance.random() < 0.3:
-            world.kill_and_restart(chance.choice(PUBLISHERS))
+        if world.sql("select 1 from posts.posts where state = 'approved'") or rng.random() < 0.3:
+            world.kill_and_restart(rng.choice(PUBLISHERS))
         if world.sql("select 1 from telegram.channel_posts where state = 'waiting'"):
             # A slow response makes the kill hit calls in flight.
             world.control(
@@ -51,12 +51,12 @@ def send_burst(school, chats, channel_ids):
                 "/faults",
                 {"target": "telegram", "path": "/sendMessage", "kind": "timeout_after", "count": 3, "millis": 3000},
             )
-            wait(chance.uniform(0.5, 1.5))
+            wait(rng.uniform(0.5, 1.5))
             world.kill_and_restart("telegram-bot")
-        post_as_owner(school, chance.choice(chats), "A post of the author")
+        post_as_owner(school, rng.choice(chats), "A post of the author")
         for daemon in (*PUBLISHERS, "telegram-bot"):
             world.wait_ready(daemon)
-        wait(chance.uniform(4, 10))
+        wait(rng.uniform(4, 10))
     world.control("DELETE", "/faults")
     due = world.sql("select extract(epoch from max(send_at))::float from posts.posts")[0][0]
     # Telegram's dates are whole seconds
@@ -87,11 +87,11 @@ def test_posts_are_sent_once_and_on_time_despite_kills():
         schedule_posts(school, product, channel_ids)
         eventually(120, "each channel has its first post", lambda: not count_unsent(world))
         wait(55)  # with the 6 s before the rush, the first posts leave Telegram's minute
-        late, allowed = send_burst(school, chats, channel_ids), EACH * 60 / PER_MINUTE + 5
+        late, allowed = send_burst(school, chats, channel_ids), POSTS_PER_CHANNEL * 60 / PER_MINUTE + 5
         missed, doubled = count_missed_and_duplicated(school, chats)
         searched = world.sql("select count(*) from telegram.channel_posts where call_number > 1")[0][0]
         print(
-            f"{EACH * CHANNELS} posts in {CHANNELS} channels, {world.kills} kills,"
+            f"{POSTS_PER_CHANNEL * CHANNELS} posts in {CHANNELS} channels, {world.kills} kills,"
             f" {searched} posts without a response: {missed} missed, {doubled} doubled"
         )
         print(f"the last post was {late:.0f} s late; the channel's limit + 5 s is {allowed:.0f} s")

@@ -45,7 +45,7 @@ SELECT_UNLOCKED = """
 
 
 class LenientWorld(World):
-    """Its Boomstream behaves as the earlier programs expect. It has one buyer for each address, so they make some up."""
+    """Its Boomstream behaves as the earlier programs expect: one buyer for each address, so they use aliases."""
 
     def start_all(self, **per_daemon):
         super().start_all(**per_daemon)
@@ -149,7 +149,11 @@ def wait_for_rereading(world):
 
 
 def live_buyers(world):
-    return {(one["subscription"], one["media"], one["hash"], one["email"]) for one in world.buyers() if one["live"]}
+    return {
+        (buyer["subscription"], buyer["media"], buyer["hash"], buyer["email"])
+        for buyer in world.buyers()
+        if buyer["live"]
+    }
 
 
 def test_a_school_keeps_its_data_and_its_videos():
@@ -159,9 +163,9 @@ def test_a_school_keeps_its_data_and_its_videos():
         unlocked = world.sql(SELECT_UNLOCKED)
         sessions = {email: world.visitor(email) for email, *_ in unlocked}
         sessions |= {school.people[role]["email"]: school.sign_in(role) for role in ROLES}
-        codes = {one: watch(sessions[one[0]], *one[1:]) for one in unlocked}
+        codes = {grant: watch(sessions[grant[0]], *grant[1:]) for grant in unlocked}
         buyers = live_buyers(world)
-        tables = [one for one in lasting_tables(world) if not re.fullmatch(DROPPED_COLUMNS, f"{one[0]}.", re.X)]
+        tables = [row for row in lasting_tables(world) if not re.fullmatch(DROPPED_COLUMNS, f"{row[0]}.", re.X)]
         keys = primary_keys(world, tables)
 
         # One pass waits in a queue. Another pass and a payment happen while nothing runs.
@@ -169,7 +173,7 @@ def test_a_school_keeps_its_data_and_its_videos():
         order = box_office.order(box_office.add_person(school), school.show)
         payment = box_office.payment_of(school, order)
         assert world.stop("boomstream-grant") == 0
-        school.finish(late, but=len(school.lessons) - 1)
+        school.finish(late, except_last=len(school.lessons) - 1)
         daemons = [daemon for daemon in world.started if daemon != "sandbox"]
         assert not [daemon for daemon in daemons if world.stop(daemon)]
         world.stop_queue_keeper()
@@ -184,7 +188,7 @@ def test_a_school_keeps_its_data_and_its_videos():
         tickets = "select from tickets.tickets where order_id = %s"
         assert len(eventually(180, "the order has a ticket", lambda: world.sql(tickets, order))) == 1
         wait_for_rereading(world)
-        assert {one: watch(sessions[one[0]], *one[1:]) for one in unlocked} == codes
+        assert {grant: watch(sessions[grant[0]], *grant[1:]) for grant in unlocked} == codes
         assert buyers < live_buyers(world) and len(live_buyers(world)) == len(buyers) + 2
         assert not keys - primary_keys(world, tables)
         assert world.sql("select state from billing.subscriptions") == [("active",)]

@@ -91,7 +91,7 @@ def changed_settings(school, pattern, replacement):
 
 
 def set_broker_permissions(school, *patterns):
-    arguments = ", ".join(f'<<"{one}">>' for one in (school.database, school.database, *patterns, "tests"))
+    arguments = ", ".join(f'<<"{argument}">>' for argument in (school.database, school.database, *patterns, "tests"))
     eval_on_broker(f"rabbit_auth_backend_internal:set_permissions({arguments}).")
 
 

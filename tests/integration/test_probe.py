@@ -36,6 +36,7 @@ HAVE_A_FALLBACK = {
     "B15",
     "B16",
 }
+# The sandbox breaks these assumptions by calls of their own, and the others by its setting `false_assumption`.
 OWN_SWITCHES = {
     "S1": ("POST", "/course/plan", {"free": True}),
     "S2": ("PUT", "/settings", {"staleness_ms": 3_600_000}),
@@ -187,13 +188,13 @@ def test_planted_secrets_never_reach_the_report(world, probe):
     assert [secret for secret in private if secret in report] == []
 
 
-def signal_at_call(world, probe, number, how):
+def signal_at_call(world, probe, number, signal_number):
     """The call takes effect, and the signal arrives before its response. False: the run had fewer calls."""
     calls = itertools.count(1)
 
     def count(path, body):
         if next(calls) == number:
-            probe.process.send_signal(how)
+            probe.process.send_signal(signal_number)
         return body
 
     with intercepting_proxy(world.sandbox_url, count) as url:
@@ -266,9 +267,9 @@ def test_the_button_survives_a_crash_and_the_last_result_is_shown(world, probe):
 
 def test_the_key_check_is_not_good_if_a_needed_call_is_refused(world, probe):
     def reported_problems():
-        tried = world.gateway("POST", f"/v1/courses/{COURSE}/key-checks", {**KEYS, "default_subscription": "SBXVIDEO"})
-        assert tried["is_valid"] == (not tried["problems"])
-        return [fault["problem"] for fault in tried["problems"]]
+        check = world.gateway("POST", f"/v1/courses/{COURSE}/key-checks", {**KEYS, "default_subscription": "SBXVIDEO"})
+        assert check["is_valid"] == (not check["problems"])
+        return [entry["problem"] for entry in check["problems"]]
 
     assert reported_problems() == []
     assert probe.project() == probe.before

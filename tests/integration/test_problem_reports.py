@@ -20,12 +20,12 @@ RUSSIAN = {
     )
 }
 STUDENT = "'00000000-0000-7000-8000-000000000001'"
-ROLES = {
+ROLES = {  # role: the audiences whose problems it reads
     "author": {"author", "all_authors"},
     "support": {"support"},
     "ops": {"author", "operator"},
     "other_author": {"all_authors"},
-}  # and whose problems they read
+}
 
 
 def grant_sql(lesson, state):
@@ -58,9 +58,9 @@ def unreadable_course_sql(course, problem):
     )
 
 
-def stale_backup_sql(what):
+def stale_backup_sql(kind):
     return (
-        f"insert into accounts.backups values ('{what}', now(), now() - interval '2 days', '')",
+        f"insert into accounts.backups values ('{kind}', now(), now() - interval '2 days', '')",
         "delete from accounts.backups",
     )
 
@@ -315,11 +315,11 @@ class Reader:
         return html.unescape(re.sub(r"<[^>]*>", " ", self.site.get(path)))
 
     def request_menu(self):
-        self.last = max([0, *(m["message_id"] for m in self.phone.messages())])
+        self.last_message_id = max([0, *(m["message_id"] for m in self.phone.messages())])
         self.phone.send("/admin")
 
     def menu(self):
-        return self.phone.wait_for_message(translate_to_russian("Today"), after=self.last)["text"]
+        return self.phone.wait_for_message(translate_to_russian("Today"), after=self.last_message_id)["text"]
 
 
 @pytest.fixture(scope="module")
@@ -388,7 +388,7 @@ def test_a_fault_is_shown_to_its_readers_only(world, readers, inject, name):
     if "author" in kind["for"]:
         assert translate_to_russian("All systems operational") not in readers[0].page("/admin/problems")
     assert translate_to_russian(kind["advice"]) in readers[2].page("/admin"), f"{name}: Today has no remedy"
-    reported = [(fault["kind"], fault["advice"]) for fault in world.gateway("GET", "/v1/problems")["problems"]]
+    reported = [(problem["kind"], problem["advice"]) for problem in world.gateway("GET", "/v1/problems")["problems"]]
     assert reported == [(name, kind["advice"])], f"{name}: the API reports {reported}"
 
 
@@ -397,7 +397,7 @@ def test_a_disabled_wal_archive_reaches_health_status_and_doctor(world, readers)
     assert "ok      backup" not in world.ctl("doctor", check=False).stdout
     world.sql("insert into accounts.backups values ('backup', now(), now(), ''), ('archive', now(), null, '')")
     try:
-        assert [fault["kind"] for fault in world.gateway("GET", "/v1/problems")["problems"]] == ["backup_archive"]
+        assert [problem["kind"] for problem in world.gateway("GET", "/v1/problems")["problems"]] == ["backup_archive"]
         assert translate_to_russian(reason) in readers[2].page("/admin/problems")
         for command in ("status", "doctor"):
             done = world.ctl(command, check=False)
@@ -406,7 +406,7 @@ def test_a_disabled_wal_archive_reaches_health_status_and_doctor(world, readers)
         world.sql("delete from accounts.backups")
 
 
-def fault_metrics(world):
+def problem_metrics(world):
     metrics = call(f"http://127.0.0.1:{world.admin_ports['web-gateway']}", "GET", "/metrics")[1]
     return {
         kind: float(count) for kind, count in re.findall(r'^coursegate_problems\{kind="(\w+)"\} (\S+)$', metrics, re.M)
@@ -421,7 +421,7 @@ def test_all_faults_reach_status_doctor_metric_and_bot(world, readers, inject):
     for reader in readers:  # The bot writes only to a chat that it knows.
         reader.request_menu()
         reader.menu()
-    eventually(60, "the metric is 0 for each kind", lambda: fault_metrics(world) == dict.fromkeys(KINDS, 0))
+    eventually(60, "the metric is 0 for each kind", lambda: problem_metrics(world) == dict.fromkeys(KINDS, 0))
     for name in INJECTIONS:
         inject(name)
     status, doctor = (json.loads(world.ctl(command, "--json", check=False).stdout) for command in ("status", "doctor"))
@@ -437,7 +437,7 @@ def test_all_faults_reach_status_doctor_metric_and_bot(world, readers, inject):
         sentence = kind["says"][0].replace("{n}", "1").rstrip(".")
         pages = [f["runbook"].split("#")[1] for f in doctor["findings"] if sentence in f["message"]]
         assert pages == ([runbooks[name]] if name in runbooks else []), f"{name}: doctor leads to {pages}"
-    eventually(60, "the metric is 1 for each kind", lambda: fault_metrics(world) == dict.fromkeys(KINDS, 1))
+    eventually(60, "the metric is 1 for each kind", lambda: problem_metrics(world) == dict.fromkeys(KINDS, 1))
     # The authors' own problems, such as a rejected Boomstream key, are not the operator's.
     parts = {"stepik", "stepik-sync", "backup", "disk", "mail"}
     eventually(30, f"the outside check names {parts}", lambda: parts < failing_parts(world))

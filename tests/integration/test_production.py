@@ -113,7 +113,7 @@ def assert_stream_works(site):
 
 
 def assert_proxy_logs_no_secret(site):
-    """A proxy says the most about a request that it cannot pass on."""
+    """A proxy logs the most about a request that it cannot pass on."""
     url = f"{site.url}/T/s3cr3t"
     site.compose("stop", "web-gateway")
     assert re.match(r"HTTP/\S+ 50[24]", run("curl", "-ksi", "--max-time", 90, "--referer", url, url))

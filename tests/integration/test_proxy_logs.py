@@ -68,11 +68,11 @@ def test_caddy(tmp_path, deployment):
 
 def test_no_ingress_has_an_access_log():
     settings = {
-        one["metadata"]["name"]: one["metadata"]["annotations"].get(
+        manifest["metadata"]["name"]: manifest["metadata"]["annotations"].get(
             "traefik.ingress.kubernetes.io/router.observability.accesslogs"
         )
         for path in (ROOT / "deploy/kubernetes").rglob("*.yaml")
-        for one in yaml.safe_load_all(path.read_text())
-        if isinstance(one, dict) and one.get("kind") == "Ingress"
+        for manifest in yaml.safe_load_all(path.read_text())
+        if isinstance(manifest, dict) and manifest.get("kind") == "Ingress"
     }
     assert settings == {"site": "false", "media": "false"}

@@ -77,7 +77,7 @@ def test_ledgers_agree_despite_faults_and_kills():
         buying = in_background(run_in_parallel, 8, order_all_products, market.buyers)
         while not buying.done():
             assert time.monotonic() < started_at + 1200, f"only {len(market.orders)} orders were placed"
-            market.settle_payments(refuses=0.1)
+            market.settle_payments(declined_share=0.1)
             wait(0.5)
         buying.result()
         orders = list(market.orders.items())
@@ -87,15 +87,19 @@ def test_ledgers_agree_despite_faults_and_kills():
             return market.all_paid()
 
         eventually(600, f"{len(orders)} orders are paid", all_paid, every=1)
-        half = [(order, price if number % 3 else price // 2) for number, (order, (_, price)) in enumerate(orders[::2])]
-        # the amount that is refunded at the provider
-        half = [(order, back, rng.choice((0, 0, back // 2, back))) for order, back in half]
-        run_in_parallel(8, lambda one: market.refund(*one), half)
-        eventually(600, f"{len(half)} refunds are made", lambda: market.all_refunded() or market.reconcile(), every=1)
+        refunds = [
+            (order, price if number % 3 else price // 2) for number, (order, (_, price)) in enumerate(orders[::2])
+        ]
+        # Adds the part of each amount that is refunded in the provider's dashboard.
+        refunds = [(order, amount, rng.choice((0, 0, amount // 2, amount))) for order, amount in refunds]
+        run_in_parallel(8, lambda refund: market.refund(*refund), refunds)
+        eventually(
+            600, f"{len(refunds)} refunds are made", lambda: market.all_refunded() or market.reconcile(), every=1
+        )
         killing.close()
         world.control("DELETE", "/faults")
         market.assert_settled()
         print(
-            f"{len(orders)} purchases, {len(half)} refunds, {world.kills} kills in {time.monotonic() - started_at:.0f} s:"
+            f"{len(orders)} purchases, {len(refunds)} refunds, {world.kills} kills in {time.monotonic() - started_at:.0f} s:"
             " nothing lost, nothing twice"
         )

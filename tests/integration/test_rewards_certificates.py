@@ -39,10 +39,10 @@ def enable_for_past_graduates(world):
             course=course, count=EARLIER
         )
     )
-    design, started_at = "01900000-0000-7000-8000-000000000001", time.monotonic()
+    template_id, started_at = "01900000-0000-7000-8000-000000000001", time.monotonic()
     world.gateway(
         "PUT",
-        f"/v1/certificate-templates/{design}",
+        f"/v1/certificate-templates/{template_id}",
         {
             "courses": [course],
             "title": "Old",
@@ -56,7 +56,7 @@ def enable_for_past_graduates(world):
         f"switching on for {EARLIER} earlier finishers of 50 lessons took {time.monotonic() - started_at:.2f} s",
         flush=True,
     )
-    return design
+    return template_id
 
 
 def test_certificates_are_issued_promptly_and_verifiable():
@@ -65,7 +65,7 @@ def test_certificates_are_issued_promptly_and_verifiable():
         world.start("rewards", "second-rewards", APP_URL=world.gateway_url)
         graduation = Graduation(school)
         students = graduation.enrol(3 * CERTIFICATES)
-        old = enable_for_past_graduates(world)
+        old_template = enable_for_past_graduates(world)
         seconds = sorted(graduation.finish(student) for student in students)
         p95 = seconds[int(0.95 * (len(seconds) - 1))]
         print(
@@ -80,7 +80,7 @@ def test_certificates_are_issued_promptly_and_verifiable():
         count, elapsed = world.sql(
             "select count(*), date_part('epoch', max(issued_at) - min(since)) from rewards.certificates"
             " join rewards.certificate_templates using (template_id) where template_id = %s",
-            old,
+            old_template,
         )[0]
         expect(count, EARLIER, "certificates of earlier finishers")
         print(f"the {count} earlier finishers had theirs within {elapsed:.0f} s", flush=True)

@@ -41,7 +41,7 @@ class ExamParticipant:
         self.cookie = "; ".join(f"{cookie.name}={cookie.value}" for cookie in visitor.cookies)
         self.connection = http.client.HTTPConnection(urllib.parse.urlsplit(world.gateway_url).netloc, timeout=8)
         self.version = 0
-        self.confirmed = {}  # nth -> version
+        self.confirmed = {}  # question's ordinal -> version
 
     def send(self, ordinal, version, dies=False):
         body = urllib.parse.urlencode(
@@ -68,8 +68,8 @@ class ExamParticipant:
         return False
 
     def tap_until(self, stop, with_faults):
-        """Returns the seconds that each tap took; None for a tap that failed. A rough browser dies in mid-request,
-        and repeats old requests."""
+        """Returns the seconds that each tap took; None for a tap that failed. With faults, the browser dies in
+        mid-request, and repeats old requests."""
         elapsed = []
         self.connection.close()
         stop.wait(random.uniform(0, SECONDS_BETWEEN_TAPS))
@@ -91,12 +91,12 @@ def answering_in_background(participants, with_faults):
     """All takers tap inside the block. Afterwards the list holds what tap_until() returned."""
     stop, elapsed = threading.Event(), []
     with concurrent.futures.ThreadPoolExecutor(len(participants)) as threads:
-        each = [threads.submit(taker.tap_until, stop, with_faults) for taker in participants]
+        futures = [threads.submit(taker.tap_until, stop, with_faults) for taker in participants]
         try:
             yield elapsed
         finally:
             stop.set()
-    elapsed.extend(seconds for one in each for seconds in one.result())
+    elapsed.extend(seconds for future in futures for seconds in future.result())
 
 
 def start_attempts(world):
@@ -123,7 +123,9 @@ def start_attempts(world):
     )
     for instance in ("rewards", "rewards-2"):
         world.start("rewards", instance)
-    eventually(180, "all may sit", lambda: world.sql("select count(*) from rewards.certificates")[0][0] == TAKERS)
+    eventually(
+        180, "all may take the exam", lambda: world.sql("select count(*) from rewards.certificates")[0][0] == TAKERS
+    )
     return [ExamParticipant(world, person, exam) for person in people]
 
 
@@ -157,30 +159,30 @@ def measure_latency(participants):
 
 
 def survive_outage(world, participants, name, kill, start):
-    def time_extension_range():
+    def attempt_length_range():
         return [
-            float(one)
-            for one in world.sql(
+            float(value)
+            for value in world.sql(
                 "select min(s), max(s) from (select extract(epoch from ends_at - started_at) s "
                 "from rewards.exam_attempts) t"
             )[0]
         ]
 
-    before = time_extension_range()[0]
+    before = attempt_length_range()[0]
     with answering_in_background(participants, with_faults=True):
         wait(SECONDS_BETWEEN_TAPS + random.random())
-        killed = time.monotonic()
+        killed_at = time.monotonic()
         kill()
-        dead = time.monotonic()
+        dead_at = time.monotonic()
         wait(OUTAGE)
-    down = time.monotonic() - dead
+    down = time.monotonic() - dead_at
     start()
-    eventually(60, "the clock beats again", lambda: time_extension_range()[0] > before)
-    longest = time.monotonic() - killed + 1.5  # the last heartbeat was up to a second before the kill
+    eventually(60, "the attempts are extended", lambda: attempt_length_range()[0] > before)
+    longest = time.monotonic() - killed_at + 1.5  # the last heartbeat was up to a second before the kill
     for instance in ("web-gateway", "rewards", "rewards-2"):
         world.wait_ready(instance)
     wait(3)  # both instances have sent a heartbeat
-    minimum, maximum = (seconds - before for seconds in time_extension_range())
+    minimum, maximum = (seconds - before for seconds in attempt_length_range())
     print(f"{name} was killed: down between {down:.1f} and {longest:.1f} s, {minimum:.1f} s given back")
     assert down - 0.5 <= minimum <= maximum <= longest, f"between {minimum:.1f} and {maximum:.1f} s were given back"
     assert_nothing_lost(world, participants)
@@ -219,7 +221,9 @@ def run_out_of_time(world):
     wait(2)
     world.sql("update rewards.exam_attempts set ends_at = now() + interval '1 second'")
     eventually(
-        60, "all are handed in", lambda: not world.sql("select 1 from rewards.exam_attempts where submitted_at is null")
+        60,
+        "all attempts are submitted",
+        lambda: not world.sql("select 1 from rewards.exam_attempts where submitted_at is null"),
     )
     first, last, misgraded = world.sql(
         "select extract(epoch from min(submitted_at - ends_at)), extract(epoch from max(submitted_at - ends_at)),"
@@ -227,10 +231,10 @@ def run_out_of_time(world):
         "correct_count <> (select count(*) from rewards.answers a where a.attempt_id = s.attempt_id"
         " and a.version % 2 = 0)) from rewards.exam_attempts s"
     )[0]
-    print(f"handed in between {first - GRACE:.1f} and {last - GRACE:.1f} s after the grace")
+    print(f"submitted between {first - GRACE:.1f} and {last - GRACE:.1f} s after the grace")
     assert (
         first >= GRACE and last <= GRACE + 5 and not misgraded
-    ), f"too early or too late, or {misgraded} sittings are graded wrongly"
+    ), f"too early or too late, or {misgraded} attempts are graded wrongly"
     eventually(
         60,
         "one event for each attempt",

@@ -19,7 +19,7 @@ from support.world import Failed, World, eventually, wait
 pytestmark = [pytest.mark.long("rewards"), pytest.mark.optimised, pytest.mark.timeout(45 * 60)]
 
 GIFTS, SEED = int(os.environ.get("GIFTS", 1000)), int(os.environ.get("SEED", random.randrange(1 << 30)))
-LATE_SECONDS, MOVED = 12, "14 min 40 s"  # so a late payment comes 8 s before its call would count as not done
+LATE_SECONDS, BACKDATED_BY = 12, "14 min 40 s"  # so a late payment comes 8 s before its call would count as not done
 FAULTS = [
     {"kind": "latency", "share": 1, "millis": 20},
     {"kind": "status_429", "share": 0.01},
@@ -29,12 +29,12 @@ FAULTS = [
     {"kind": "bad_gateway_html", "share": 0.2, "effect": True},
 ]
 PROCESSES = ("rewards", "telegram-bot", "second-bot")
-POLL = 0.5
+POLL_SECONDS = 0.5
 
 
 @pytest.fixture
 def world():
-    settings = {**SETTINGS, "telegram-bot": {**SETTINGS["telegram-bot"], "GIFTS_POLL_SECONDS": str(POLL)}}
+    settings = {**SETTINGS, "telegram-bot": {**SETTINGS["telegram-bot"], "GIFTS_POLL_SECONDS": str(POLL_SECONDS)}}
     with World("rewards_gifts", extra_env=settings) as world:
         yield world
 
@@ -67,7 +67,7 @@ def test_each_gift_is_paid_once_despite_faults_and_kills(world, gift_scenario):
         world.sql(
             "update telegram.gift_calls set requested_at = requested_at - %s::interval"
             " where state = 'unknown' and requested_at > now() - interval '10 min'",
-            MOVED,
+            BACKDATED_BY,
         )
         wait(0.2)
     for process in PROCESSES:
@@ -79,23 +79,23 @@ def test_each_gift_is_paid_once_despite_faults_and_kills(world, gift_scenario):
     }
     spent = gift_scenario.assert_paid_once()
     elapsed = "extract(epoch from settled_at - requested_at)"
-    (found,) = world.sql(
+    (slowest_paid,) = world.sql(
         f"select max({elapsed} - case when {elapsed} > 600 then extract(epoch from %s::interval) else 0 end)"
         " from telegram.gift_calls where state = 'done'",
-        MOVED,
+        BACKDATED_BY,
     )[0]
-    absent, soonest = world.sql(
+    unpaid_count, soonest_unpaid = world.sql(
         f"select count(*), min({elapsed}) from telegram.gift_calls where state = 'not_completed'"
     )[0]
     print(
         f"{GIFTS} gifts received = done = {spent} Stars, after {world.kills} kills and these faults (SEED={SEED}):"
         f" {hits}\n"
-        f"paid calls were settled within {found:.1f} s; {absent} unpaid ones after {soonest or 0:.0f} s or more",
+        f"paid calls were settled within {slowest_paid:.1f} s; {unpaid_count} unpaid ones after {soonest_unpaid or 0:.0f} s or more",
         flush=True,
     )
-    assert found <= 60
-    assert absent
-    assert soonest >= 900
+    assert slowest_paid <= 60
+    assert unpaid_count
+    assert soonest_unpaid >= 900
 
 
 def test_price_change_during_the_call_is_booked(world, gift_scenario):
@@ -133,7 +133,7 @@ def test_rule_stops_after_a_call_with_unknown_outcome(world, gift_scenario):
         " join rewards.gift_purchases p using (rule_id) join telegram.gift_calls c using (purchase_id)"
     )[0]
     print(
-        f"a rule with 20 students before it stopped {elapsed:.2f} s after its first call, with {calls} made", flush=True
+        f"a rule with 20 waiting students stopped {elapsed:.2f} s after its first call, after {calls} calls", flush=True
     )
     assert elapsed <= 5
     assert calls == 1
@@ -152,5 +152,7 @@ def test_new_gift_is_noticed_within_a_second(world, gift_scenario):
             0.02,
         )
         elapsed.append(time.monotonic() - started_at)
-    print(f"with a poll each {POLL} s, rewards knew each of ten new gifts within {max(elapsed):.2f} s of its coming")
-    assert max(elapsed) <= 1 + POLL, "the goal is a second after the poll"
+    print(
+        f"with a poll each {POLL_SECONDS} s, rewards knew each of ten new gifts within {max(elapsed):.2f} s of its release"
+    )
+    assert max(elapsed) <= 1 + POLL_SECONDS, "the goal is a second after the poll"

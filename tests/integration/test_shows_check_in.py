@@ -1,5 +1,5 @@
 """A camera films 18 real tickets with a network and 18 without: printed, blurred and photographed. Each is read, and
-its colour is there within 300 ms of its first frame. jsQR gets the same blurred frames. Then two phones without a
+the coloured result is shown within 300 ms of its first frame. jsQR gets the same blurred frames. Then two phones without a
 network check in 300 tickets, a tenth of them at both entrances: the report lists exactly those. TICKETS sets
 another size. A build with sanitizers prints the times and does not check them."""
 import json
@@ -29,7 +29,7 @@ def test_check_in_reads_every_code_and_reports_duplicates():
         codes = [code for _ in range(TICKETS // 10) for code in buy_ticket_codes(school, show, 10)]
         twice = random.sample(codes, len(codes) // 10)
         once = [code for code in codes if code not in twice]
-        # some try again
+        # Ten tickets are also scanned again at the same entrance, which must not be listed as a duplicate.
         queues = [random.sample(queue, len(queue)) for queue in (once[0::2] + twice + once[0:20:2], once[1::2] + twice)]
         figures = json.loads(
             school.browse(
@@ -40,10 +40,10 @@ def test_check_in_reads_every_code_and_reports_duplicates():
                 queues=queues,
             )
         )
-        for what, times in figures["times"].items():
+        for label, times in figures["times"].items():
             times.sort()
             print(
-                f"{what}: {len(times)} scans, to the colour: median {times[len(times) // 2]:.0f} ms,"
+                f"{label}: {len(times)} scans, to the result: median {times[len(times) // 2]:.0f} ms,"
                 f" at most {times[-1]:.0f} ms"
             )
         print(
@@ -52,13 +52,13 @@ def test_check_in_reads_every_code_and_reports_duplicates():
         )
         report = check_in_report(world, show)
         listed = sorted(
-            double["number"]
-            for double in report["duplicates"]
-            if {double["entrance"], double["first_entrance"]} == {"A", "B"}
+            duplicate["number"]
+            for duplicate in report["duplicates"]
+            if {duplicate["entrance"], duplicate["first_entrance"]} == {"A", "B"}
         )
         print(
             f"{sum(map(len, queues))} scans merged: {report['checked_in']} came in,"
-            f" {len(report['duplicates'])} doubles listed of {len(twice)}",
+            f" {len(report['duplicates'])} duplicates listed of {len(twice)}",
             flush=True,
         )
         assert (

@@ -17,16 +17,16 @@ pytestmark = [pytest.mark.long("shows"), pytest.mark.optimised, pytest.mark.time
 ORDERS = int(os.environ.get("ORDERS", 200))
 
 
-def slowest_change(school, show):
-    kind, out = show["ticket_types"][0], 0
+def slowest_price_change(school, show):
+    ticket_type, slowest = show["ticket_types"][0], 0
     for price in range(501, 511):
         update_show(
             school,
             show,
             ticket_types=[
                 {
-                    "ticket_type_id": kind["ticket_type_id"],
-                    "title": kind["title"],
+                    "ticket_type_id": ticket_type["ticket_type_id"],
+                    "title": ticket_type["title"],
                     "currency": "RUB",
                     "amount": str(price),
                 }
@@ -38,13 +38,13 @@ def slowest_change(school, show):
             "billing has the price",
             lambda: school.world.sql(
                 "select 1 from billing.prices where product_id = %s and amount = %s",
-                kind["ticket_type_id"],
+                ticket_type["ticket_type_id"],
                 price * 100,
             ),
             0.01,
         )
-        out = max(out, time.monotonic() - started_at)
-    return out
+        slowest = max(slowest, time.monotonic() - started_at)
+    return slowest
 
 
 def test_each_prepayment_gets_one_second_receipt():
@@ -56,15 +56,15 @@ def test_each_prepayment_gets_one_second_receipt():
             return world.sql(f"select count(*) from billing.final_receipts where {condition}")[0][0]
 
         def buy(person):
-            created = order(person, show)
-            pay(school, created)
-            return created
+            order_id = order(person, show)
+            pay(school, order_id)
+            return order_id
 
         with concurrent.futures.ThreadPoolExecutor(8) as buyers:
             orders = list(buyers.map(buy, [add_person(school) for _ in range(ORDERS)]))
 
         world.stop("billing")
-        # the day that billing knew has come
+        # billing's copy says that the show begins now, while box-office has the later day.
         world.sql("update billing.products set event_starts_at = now() where listing_module is not null")
         world.start("billing")
         wait(3)
@@ -87,9 +87,9 @@ def test_each_prepayment_gets_one_second_receipt():
         world.sql("update billing.final_receipts set next_check_at = now() where state = 'due'")
         eventually(300, "all receipts are issued", lambda: count("state = 'issued'") == ORDERS)
         wrong = [
-            one
-            for one in orders
-            if receipts_of(school, one)[1:] != [("payment", "full_payment", "prepayment", "500.00")]
+            order_id
+            for order_id in orders
+            if receipts_of(school, order_id)[1:] != [("payment", "full_payment", "prepayment", "500.00")]
         ]
         print(f"shows_receipts: {ORDERS} prepayments, {len(wrong)} without exactly one second receipt")
         assert not wrong
@@ -97,7 +97,7 @@ def test_each_prepayment_gets_one_second_receipt():
 
 def test_billing_follows_a_new_price_within_a_second(world):
     school = School(world, daemons=("box-office", "billing"))
-    slowest = slowest_change(school, add_show(school))
+    slowest = slowest_price_change(school, add_show(school))
     print(f"a new price took {slowest:.2f} s at most")
     if not is_sanitized("billing"):
         assert slowest <= 1

@@ -1,5 +1,5 @@
 """Two instances of box-office remind 3,000 students of a show, and are killed repeatedly meanwhile. Each student's
-reminder is asked for exactly once. STUDENTS sets another size."""
+reminder is requested exactly once. STUDENTS sets another size."""
 import os
 import time
 
@@ -23,26 +23,27 @@ def test_each_student_is_reminded_once_despite_kills():
         world.stop("stepik-sync")  # it would find that Stepik does not know these students
         show = add_show(school, ticket_types=(), audience="course")
         insert_enrollments(world, list(range(70_000_000, 70_000_000 + STUDENTS)))
-        # telegram-bot drops a repeated fact, so what box-office has committed is counted here.
+        # telegram-bot drops duplicate requests, so what box-office has committed is counted here.
         world.sql(
             """
-            create table tickets.asked (user_id text);
-            create function tickets.note_asked() returns trigger language plpgsql security definer as $$
-              begin insert into tickets.asked values (new.body::jsonb #>> '{data,user_id}'); return new; end $$;
-            create trigger note_asked after insert on tickets.outbox for each row
-              when (position('show_reminder/' in new.body) > 0) execute function tickets.note_asked()"""
+            create table tickets.requested_reminders (user_id text);
+            create function tickets.note_reminder() returns trigger language plpgsql security definer as $$
+              begin insert into tickets.requested_reminders values (new.body::jsonb #>> '{data,user_id}');
+              return new; end $$;
+            create trigger note_reminder after insert on tickets.outbox for each row
+              when (position('show_reminder/' in new.body) > 0) execute function tickets.note_reminder()"""
         )
         (admitted,) = world.sql(
             "select count(distinct user_id) from tickets.v_admitted where show_id = %s", show["show_id"]
         )[0]
 
         def count_reminders():
-            return world.sql("select count(*), count(distinct user_id) from tickets.asked")[0]
+            return world.sql("select count(*), count(distinct user_id) from tickets.requested_reminders")[0]
 
         move_start_to_next_hour(school, show)
         started_at, kills = time.monotonic(), 0
         while (done := count_reminders()[1]) < admitted and kills < 6:
-            eventually(120, "more reminders are asked for", lambda: count_reminders()[1] > done, every=0.01)
+            eventually(120, "more reminders are requested", lambda: count_reminders()[1] > done, every=0.01)
             world.kill_and_restart(INSTANCES[kills % 2])
             kills += 1
         eventually(

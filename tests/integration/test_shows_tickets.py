@@ -25,19 +25,19 @@ def seconds_to_tickets(school, show):
     """For each order, from `paid_at` until another connection has seen its tickets."""
     world, people = school.world, [add_person(school) for _ in range(BUYERS)]
     orders = [order(person, show, quantity=1 + n % 3) for n, person in enumerate(people)]
-    bank = in_background(run_in_parallel, 4, lambda one: pay(school, one), orders)
+    paying = in_background(run_in_parallel, 4, lambda order_id: pay(school, order_id), orders)
     seconds = {}
 
     def all_are_seen():
-        for one, elapsed in world.sql(
+        for order_id, elapsed in world.sql(
             "select order_id, date_part('epoch', clock_timestamp() - paid_at) from billing.orders o"
             " where exists (select from tickets.tickets t where t.order_id = o.order_id)"
         ):
-            seconds.setdefault(one, elapsed)
+            seconds.setdefault(order_id, elapsed)
         return len(seconds) == BUYERS
 
     eventually(600, "all have their tickets", all_are_seen)
-    bank.result(300)
+    paying.result(300)
     assert_tickets_match_orders(world)
     return sorted(seconds.values())
 
@@ -63,9 +63,9 @@ def sweep_with_failing_order(school, show):
         return world.sql("select n from accounts.v_problems where kind = 'tickets_missing'")
 
     world.sql("update billing.orders set begins_at = begins_at - interval '1 minute'")
-    assert reported_problems() == [(1,)], f"the fault counts {reported_problems()}"
+    assert reported_problems() == [(1,)], f"the problem counts {reported_problems()}"
     world.sql("alter table tickets.tickets drop constraint broken")
-    eventually(60, "the last order has its ticket, and the fault is over", lambda: not reported_problems())
+    eventually(60, "the last order has its ticket, and the problem has ended", lambda: not reported_problems())
     return elapsed
 
 

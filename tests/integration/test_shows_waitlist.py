@@ -39,18 +39,18 @@ def press_buy(world, person, product, is_over):
 
 
 def test_freed_seat_goes_to_the_first_on_the_waitlist():
-    with World("shows_waiting") as world, concurrent.futures.ThreadPoolExecutor() as passers:
+    with World("shows_waiting") as world, concurrent.futures.ThreadPoolExecutor() as threads:
         school = School(world, daemons=("box-office", "billing", "telegram-bot"))
         show = add_show(school, capacity=1)
         product = show["ticket_types"][0]["ticket_type_id"]
-        line = f"/shop/{product}/waitlist"
+        waitlist = f"/shop/{product}/waitlist"
         buy(school, add_person(school), show)
         people = [add_person(school) for _ in range(PEOPLE)]
         for person in people:
-            person.send(line, line, quantity="1")
+            person.send(waitlist, waitlist, quantity="1")
         is_over = threading.Event()
         rivals = [add_person(school) for _ in range(3)]
-        rush = [passers.submit(press_buy, world, rival, product, is_over) for rival in rivals]
+        attempts = [threads.submit(press_buy, world, rival, product, is_over) for rival in rivals]
         times, offer = {"higher limit": [], "declined offer": [], "lapsed offer": []}, None
         try:
             for ordinal, person in enumerate(people):
@@ -58,7 +58,7 @@ def test_freed_seat_goes_to_the_first_on_the_waitlist():
                 if cause == "higher limit":
                     world.sql("update tickets.shows set capacity = capacity + 1 where show_id = %s", show["show_id"])
                 elif cause == "declined offer":
-                    people[ordinal - 1].send(f"/purchases/{offer}", f"{line}/leave")
+                    people[ordinal - 1].send(f"/purchases/{offer}", f"{waitlist}/leave")
                 else:
                     world.sql("update billing.orders set expires_at = now() where order_id = %s", offer)
                 started_at = time.monotonic()
@@ -73,11 +73,14 @@ def test_freed_seat_goes_to_the_first_on_the_waitlist():
                 times[cause].append(time.monotonic() - started_at)
         finally:
             is_over.set()
-        for cause, some in times.items():
+        for cause, samples in times.items():
             print(
-                f"{cause}: {len(some)} offers, median {sorted(some)[len(some) // 2]:.1f} s, at most {max(some):.1f} s"
+                f"{cause}: {len(samples)} offers, median {sorted(samples)[len(samples) // 2]:.1f} s, at most {max(samples):.1f} s"
             )
-        print(f"passers-by were refused {sum(one.result(120) for one in rush)} times, and got no place", flush=True)
+        print(
+            f"passers-by were refused {sum(future.result(120) for future in attempts)} times, and got no place",
+            flush=True,
+        )
         world.assert_no_crashes()
         if not is_sanitized("billing"):
             assert max(map(max, times.values())) <= 5, "the goal is 5 s"

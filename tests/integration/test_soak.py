@@ -25,7 +25,7 @@ from support.world import COURSE, World, eventually, free_port, services
 pytestmark = [pytest.mark.long("soak"), pytest.mark.optimised]
 
 MINUTES, MAX_GROWTH = float(os.environ.get("SOAK_MINUTES", "60")), 0.05
-SETTLED = min(10, MINUTES / 2)  # warm-up minutes, after which memory should be stable
+WARM_UP_MINUTES = min(10, MINUTES / 2)  # after which memory should be stable
 MEASURED_EVERY = 5  # seconds
 PAGES = (
     "/admin",
@@ -61,7 +61,7 @@ class Load:
         self.is_over, self.faults, self.counts, self.threads = threading.Event(), [], {}, []
 
     def every(self, seconds, name, steps):
-        """`steps` yields after each one."""
+        """Advances the generator `steps` by one step, and pauses for `seconds`, until the load ends."""
 
         def run():
             try:
@@ -69,8 +69,8 @@ class Load:
                     self.counts[name] = self.counts.get(name, 0) + 1
                     if self.is_over.wait(seconds):
                         break
-            except Exception as why:  # the main thread raises it
-                self.faults.append(why)
+            except Exception as error:  # the main thread raises it
+                self.faults.append(error)
             finally:
                 steps.close()  # ends the encoder
 
@@ -90,14 +90,14 @@ def run_mixed_load(world, minutes, activities):
     ends_at = time.monotonic() + minutes * 60
     try:
         while time.monotonic() < ends_at and not load.faults:
-            for name, one in sizes.items():
-                one.append(private_memory_mb(world.processes[name]))
-            if len(one) * MEASURED_EVERY % 600 == 0:
+            for name, samples in sizes.items():
+                samples.append(private_memory_mb(world.processes[name]))
+            if len(samples) * MEASURED_EVERY % 600 == 0:
                 print(
-                    f"after {len(one) * MEASURED_EVERY // 60} minutes: "
+                    f"after {len(samples) * MEASURED_EVERY // 60} minutes: "
                     + ", ".join(
-                        f"{name} {retained_memory_mb(some, len(some) * MEASURED_EVERY / 60):.1f} MB"
-                        for name, some in sizes.items()
+                        f"{name} {retained_memory_mb(series, len(series) * MEASURED_EVERY / 60):.1f} MB"
+                        for name, series in sizes.items()
                     ),
                     flush=True,
                 )
@@ -227,13 +227,16 @@ def test_memory_does_not_grow_under_mixed_load(monkeypatch):
             (10, "members of a channel", join_and_leave_channel(school)),
             (10, "posts", write_posts(school)),
         )
-        too_much = []
+        growing = []
         for name, sizes in run_mixed_load(world, MINUTES, activities).items():
-            settled, now = retained_memory_mb(sizes, SETTLED), retained_memory_mb(sizes, MINUTES)
-            print(f"{name:<17} {settled:6.1f} MB after {SETTLED:g} minutes, {now:.1f} after {MINUTES:g}", flush=True)
-            if now > settled * (1 + MAX_GROWTH):
-                too_much.append(name)
-        assert not too_much, f"memory grows: {', '.join(too_much)}"
+            settled, final = retained_memory_mb(sizes, WARM_UP_MINUTES), retained_memory_mb(sizes, MINUTES)
+            print(
+                f"{name:<17} {settled:6.1f} MB after {WARM_UP_MINUTES:g} minutes, {final:.1f} after {MINUTES:g}",
+                flush=True,
+            )
+            if final > settled * (1 + MAX_GROWTH):
+                growing.append(name)
+        assert not growing, f"memory grows: {', '.join(growing)}"
         eventually(
             120,
             "each passed lesson is open",
@@ -253,4 +256,4 @@ def test_memory_does_not_grow_under_mixed_load(monkeypatch):
                 )
             ]
         )
-    print(f"{MINUTES:g} minutes of all that people do: nobody's memory grows by more than {MAX_GROWTH:.0%}")
+    print(f"{MINUTES:g} minutes of mixed load: no daemon's memory grows by more than {MAX_GROWTH:.0%}")

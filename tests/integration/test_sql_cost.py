@@ -90,7 +90,9 @@ def test_one_grant(school):
     world, newcomers = school
     lesson = first_lesson(world)
     event_log = ("insert into accounts.event_log", "select pg_notify")
-    measured = cost_of(world, lambda one: pass_and_await_grant(world, one, lesson), newcomers, batched=event_log)
+    measured = cost_of(
+        world, lambda student: pass_and_await_grant(world, student, lesson), newcomers, batched=event_log
+    )
     assert_within(MAX_PER_GRANT, *measured)
 
 
@@ -127,5 +129,5 @@ def test_batched_requests_get_their_own_sessions(school):
     unknown = STUDENTS
     students = [3, unknown, 2, 2, 7, unknown, 5, 1] * 6
     with ThreadPoolExecutor(len(students)) as threads:
-        for student, page in zip(students, threads.map(lambda one: dashboard_of(world, one), students)):
+        for student, page in zip(students, threads.map(lambda number: dashboard_of(world, number), students)):
             assert set(re.findall(r"Student (\d+)", page)) == (set() if student == unknown else {str(student)})

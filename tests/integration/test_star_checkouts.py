@@ -48,10 +48,10 @@ def create_invoices(world, buyers):
         "select u.telegram_id, p.payment_id::text from billing.payments p join billing.orders o using (order_id) "
         "join accounts.users u on u.id = o.user_id"
     )
-    return {person: invoice(world, payment) for person, payment in wanted}
+    return {person: create_invoice_link(world, payment) for person, payment in wanted}
 
 
-def invoice(world, payment):
+def create_invoice_link(world, payment):
     status, response = call(
         world.sandbox_url,
         "POST",
@@ -70,10 +70,10 @@ def invoice(world, payment):
 
 def response_seconds(checkout):
     assert checkout["state"] == "paid", f"somebody could not pay: {checkout}"
-    asked, answered = (
+    requested_at, answered_at = (
         datetime.datetime.fromisoformat(checkout[at].replace("Z", "+00:00")) for at in ("at", "answered_at")
     )
-    return (answered - asked).total_seconds()
+    return (answered_at - requested_at).total_seconds()
 
 
 def test_checkouts_are_confirmed_while_the_bot_is_busy():
@@ -87,33 +87,34 @@ def test_checkouts_are_confirmed_while_the_bot_is_busy():
         links = create_invoices(world, people[:BUYERS])
 
         world.control("POST", "/telegram/send-many", {"users": people, "text": "/courses"})
-        begun = []
+        checkouts = []
         for person, link in links.items():
-            begun.append(world.control("POST", "/telegram/pay", {"user": person, "invoice": link})["checkout"])
+            checkouts.append(world.control("POST", "/telegram/pay", {"user": person, "invoice": link})["checkout"])
             wait(0.05)
-        still = world.sql(
+        backlog = world.sql(
             "select (select count(*) from telegram.updates where handled_at is null)"
             " + (select count(*) from telegram.messages where state = 'waiting')"
         )[0][0]
-        assert still >= PEOPLE / 4, f"the bot was not busy: only {still} people waited"
+        assert backlog >= PEOPLE / 4, f"the bot was not busy: only {backlog} people waited"
         elapsed = sorted(
-            response_seconds(eventually(12, "a response", lambda one=one: answered(world, one))) for one in begun
+            response_seconds(eventually(12, "a response", lambda checkout=checkout: finished_checkout(world, checkout)))
+            for checkout in checkouts
         )
         eventually(
             30,
-            "each payment is written down once",
+            "each payment is recorded once",
             lambda: world.sql("select count(*) from telegram.star_payments")[0][0] == BUYERS,
         )
         p99 = elapsed[int(len(elapsed) * 0.99) - 1]
         assert p99 <= SECONDS, f"99 of 100 waited up to {p99:.2f} s"
         world.assert_no_crashes()
         print(
-            f"{BUYERS} payments while {still} people waited: half within {elapsed[len(elapsed) // 2] * 1000:.0f} ms,"
+            f"{BUYERS} payments while {backlog} people waited: half within {elapsed[len(elapsed) // 2] * 1000:.0f} ms,"
             " 99th percentile "
             f"{p99 * 1000:.0f} ms, all within {elapsed[-1] * 1000:.0f} ms"
         )
 
 
-def answered(world, checkout):
-    now = world.control("GET", f"/telegram/checkouts/{checkout}")
-    return now if now["state"] != "pending" else None
+def finished_checkout(world, checkout):
+    current = world.control("GET", f"/telegram/checkouts/{checkout}")
+    return current if current["state"] != "pending" else None

@@ -42,14 +42,14 @@ def assert_only_unlocked(world, lessons, user, wanted):
     site = sign_in(world, user)
     codes = [b["hash"] for b in world.buyers()]
     for lesson in lessons:
-        message = (
+        observed = (
             f"/lessons/{lesson}/watch" in site.get(f"/lessons/{lesson}"),
             world.gateway("GET", f"/v1/access-explanation?user={user}&course={COURSE}&lesson={lesson}")["open"],
             sum(plays(world, lesson, code) for code in codes),
         )
         assert (
-            message == (lesson in wanted,) * 3
-        ), f"lesson {lesson}: page, /v1/access-explanation and working codes are {message}"
+            observed == (lesson in wanted,) * 3
+        ), f"lesson {lesson}: page, /v1/access-explanation and working codes are {observed}"
     assert all(can_watch(site, lesson) for lesson in wanted)
 
 
@@ -63,8 +63,8 @@ def test_each_passed_video_plays_with_its_own_code(world, lessons):
     world.control("PUT", "/settings", {"buyers_begin_without_devices": False})
     second_part = {"lesson_id": lessons[0], "part": 2, "boom_media": f"V{world.lessons()[-1][0]}"}
     world.gateway("POST", f"/v1/courses/{COURSE}/media", {"rows": [second_part]})
-    why = f"/v1/access-explanation?user={user}&course={COURSE}&lesson={lessons[0]}"
-    eventually(60, "the added video is open", lambda: world.gateway("GET", why)["open"])
+    explanation_path = f"/v1/access-explanation?user={user}&course={COURSE}&lesson={lessons[0]}"
+    eventually(60, "the added video is open", lambda: world.gateway("GET", explanation_path)["open"])
     site = sign_in(world, user)
     assert can_watch(site, lessons[0], 2) and can_watch(site, lessons[0], 1)
 
@@ -119,7 +119,7 @@ def test_students_keep_watching_while_their_moves_meet_faults_and_kills(world, l
         return former_buyers(world) == 0
 
     eventually(600, "nobody is left in the group", restart_until_moved, every=4)
-    print(wait_for_injected_faults(world, 0.2, False, 120))
+    print(wait_for_injected_faults(world, 0.2, all_kinds=False, limit=120))
     world.control("DELETE", "/faults")
     assert not live_buyers(world, "SBXGROUP")
     assert_moved_once(world, len(users), len(lessons))
@@ -191,7 +191,9 @@ def test_subscriptions_of_free_lessons_and_previous_videos_count_as_used(world, 
     user = world.gateway("POST", "/v1/users", {"email": "operator@example.org", "locale": "en"})["id"]
     world.gateway("PUT", f"/v1/users/{user}/roles", {"role": "ops"})
     operator = sign_in(world, user)
-    eventually(60, "the comparison names both", lambda: all(one in operator.get("/admin/problems") for one in results))
+    eventually(
+        60, "the comparison names both", lambda: all(text in operator.get("/admin/problems") for text in results)
+    )
     assert "is in sync" not in operator.get("/admin/problems")
 
     world.set_free_lessons()
@@ -266,14 +268,18 @@ def test_three_keys_give_a_course_its_subscription_and_one_test(world):
     user = world.gateway("POST", "/v1/users", {"email": "author@example.org", "locale": "en"})["id"]
     world.gateway("PUT", f"/v1/users/{user}/roles", {"role": "author", "course_id": COURSE})
     listed = world.control("GET", "/subscriptions")
-    for video in listed["lessons"][3:]:  # the test reads Stepik slowly
+    for video in listed["lessons"][3:]:  # the connection test reads Stepik slowly
         world.control("POST", "/course/remove-lesson", {"lesson": video["lesson"]})
     for subscription in listed["subscriptions"]:
         call(world.sandbox_url, "POST", "/api/ppv/delete", {"code": subscription["subscription"]}, "sandbox-key")
     author, page, form = world.visitor("author@example.org"), f"/admin/courses/{COURSE}", "/admin/courses/connect"
     keys = {"client_id": "sandbox-client", "client_secret": "sandbox-secret", "api_key": "sandbox-key"}
     author.send(f"{form}?course={COURSE}", form, test_connection="on", **keys)
-    eventually(60, "the test waits for videos", lambda: "once two videos of the course are ready" in author.get(page))
+    eventually(
+        60,
+        "the connection test waits for videos",
+        lambda: "once two videos of the course are ready" in author.get(page),
+    )
 
     def attach(videos):
         rows = [{"lesson_id": video["lesson"], "part": 1, "boom_media": video["media"]} for video in videos]
@@ -281,7 +287,7 @@ def test_three_keys_give_a_course_its_subscription_and_one_test(world):
 
     eventually(60, "the lessons are synced", lambda: world.gateway("GET", f"/v1/courses/{COURSE}")["modules"])
     attach(listed["lessons"][:2])
-    eventually(60, "the test has passed by itself", lambda: ": passed" in author.get(page), every=0.5)
+    eventually(60, "the connection test has passed by itself", lambda: ": passed" in author.get(page), every=0.5)
     attach(listed["lessons"][2:3])
     (ours,) = world.control("GET", "/subscriptions")["subscriptions"]
     assert (ours["kind"], ours["media"]) == ("single", [video["media"] for video in listed["lessons"][:3]])

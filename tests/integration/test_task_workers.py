@@ -32,14 +32,14 @@ class Worker(threading.Thread):
             while len(self.results) < TASKS:
                 assert time.monotonic() < deadline, f"only {len(self.results)} tasks are done"
                 self.work()
-        except Exception as why:  # the main thread raises it
-            self.fault = why
+        except Exception as error:  # the main thread raises it
+            self.fault = error
 
     def work(self):
-        _, given = self.shop.ask(self.key, "POST", "/v1/tasks/lease", {"max_tasks": 5, "wait": 1})
-        for task in given["tasks"]:
+        _, leased = self.shop.ask(self.key, "POST", "/v1/tasks/lease", {"max_tasks": 5, "wait": 1})
+        for task in leased["tasks"]:
             roll = self.rng.random()
-            if roll < 0.02:  # dies; another one begins under this key and knows of nothing
+            if roll < 0.02:  # The worker dies, and its successor knows nothing of the leased tasks.
                 self.deaths.append(1)
                 return
             if roll < 0.04:
@@ -49,15 +49,15 @@ class Worker(threading.Thread):
             else:
                 self.complete(task)
         now = time.monotonic()
-        for _, task in [one for one in self.late if one[0] <= now]:
+        for _, task in [entry for entry in self.late if entry[0] <= now]:
             self.complete(task)
-        self.late = [one for one in self.late if one[0] > now]
+        self.late = [entry for entry in self.late if entry[0] > now]
 
-    def send_report(self, task, what, payload):
+    def send_report(self, task, action, payload):
         return self.shop.ask(
             self.key,
             "POST",
-            f"/v1/tasks/{task['task_id']}/{what}",
+            f"/v1/tasks/{task['task_id']}/{action}",
             {"token": task["token"], **payload},
             expect=(200, 409),
         )[0]
@@ -90,19 +90,19 @@ def test_each_task_has_one_accepted_result():
         results, deaths, rng = {}, [], random.Random(seed)
         workers = [Worker(shop, number, results, deaths) for number in range(WORKERS)]
         started_at = time.monotonic()
-        for one in workers:
-            one.start()
-        while any(one.is_alive() for one in workers) and not any(one.fault for one in workers):
+        for worker in workers:
+            worker.start()
+        while any(worker.is_alive() for worker in workers) and not any(worker.fault for worker in workers):
             wait(rng.uniform(1, 4))
             if world.kills < KILLS:
                 world.kill_and_restart("fulfilment")
-        for one in workers:
-            if one.fault:
-                raise one.fault
+        for worker in workers:
+            if worker.fault:
+                raise worker.fault
         shop.assert_settled(results)
-        late = world.sql("select count(*) from accounts.audit_log where action = 'task.reject_result'")[0][0]
+        rejected = world.sql("select count(*) from accounts.audit_log where action = 'task.reject_result'")[0][0]
         print(
             f"{TASKS} tasks in {time.monotonic() - started_at:.0f} s: {len(deaths)} workers died,"
-            f" the daemon was killed {world.kills} times, {late} results"
+            f" the daemon was killed {world.kills} times, {rejected} results"
             " were refused; each task has one"
         )

@@ -153,10 +153,10 @@ def check_account_deletion(world, phone, user):
             "message_to_student": f"Get well soon, {profile[0]}",
         },
     )
-    like = world.ctl("users", "erase", email[1:], "--reason", "asked for it by email", "--yes", check=False)
+    partial_match = world.ctl("users", "erase", email[1:], "--reason", "asked for it by email", "--yes", check=False)
     assert (
-        like.returncode != 0 and "no user matches" in like.stderr
-    ), f"a partial email address matches a user: {like.stdout}{like.stderr}"
+        partial_match.returncode != 0 and "no user matches" in partial_match.stderr
+    ), f"a partial email address matches a user: {partial_match.stdout}{partial_match.stderr}"
     dry_run = world.ctl("users", "erase", email, "--reason", "asked for it by email")
     assert (
         "telegram" not in dry_run.stdout and "grants" in dry_run.stdout and "--yes" in dry_run.stderr
@@ -170,7 +170,7 @@ def world():
     with World("telegram_bot") as world:
         world.gateway_url = f"http://127.0.0.1:{free_port()}"  # the Mini App's site knows its own address
         world.start_all(web_gateway={"APP_URL": world.gateway_url, "TELEGRAM_BOT_TOKEN": BOT_TOKEN})
-        # The bot keeps to three, but what it sends in time may arrive late.
+        # The bot sends bursts of at most three messages to a chat, but a delayed one may arrive with the next burst.
         world.control("PUT", "/settings", {"telegram_chat_at_once": 4})
         world.start("telegram-bot")
         for module in world.modules:

@@ -26,11 +26,11 @@ def test_a_broadcast_reaches_everybody_once_within_the_rate_limits(world, count)
     world.gateway(
         "PUT", f"/v1/courses/{COURSE}", {"title": "Sample", "stepik_client_id": "c", "stepik_client_secret": "s"}
     )
-    created = world.gateway(
+    author_id = world.gateway(
         "POST", "/v1/users", {"email": students[0]["email"], "stepik_user_id": students[0]["user"]}
     )["id"]
-    link_account(world, students[0]["user"], created)
-    world.gateway("PUT", f"/v1/users/{created}/roles", {"role": "author", "course_id": COURSE})
+    link_account(world, students[0]["user"], author_id)
+    world.gateway("PUT", f"/v1/users/{author_id}/roles", {"role": "author", "course_id": COURSE})
     insert_enrollments(world, [s["user"] for s in students[1:]])
 
     world.control("POST", "/telegram/send-many", {"users": readers, "text": "/stopped"})
@@ -63,29 +63,29 @@ def test_a_broadcast_reaches_everybody_once_within_the_rate_limits(world, count)
     unconfirmed = check_deliveries(world, readers, blocked)
     world.assert_no_crashes()
     print(
-        f"{count - len(blocked)} of {count} people in {elapsed:.0f} s, nobody twice, {world.kills} kills; of {unconfirmed} nobody could know"
+        f"{count - len(blocked)} of {count} people in {elapsed:.0f} s, nobody twice, {world.kills} kills; {unconfirmed} unconfirmed"
     )
 
 
 def check_deliveries(world, readers, blocked):
     readers = set(readers)
     ledger = world.control("GET", "/telegram/ledger")
-    got = Counter(
+    received = Counter(
         e["chat"] for e in ledger["entries"] if e["action"] == "sent" and MESSAGE in e["text"] and e["chat"] in readers
     )
     unconfirmed = {
         chat
         for chat, in world.sql(
-            "select chat_id from telegram.messages where priority = 2 and unconfirmed_at is not null"
+            "select chat_id from telegram.messages where priority = 2 and unconfirmed_at is not null"  # 2: broadcast
         )
     }
-    twice = [chat for chat, n in got.items() if n > 1]
-    lost = readers - set(blocked) - set(got) - unconfirmed
+    twice = [chat for chat, n in received.items() if n > 1]
+    lost = readers - set(blocked) - set(received) - unconfirmed
     assert (
         not twice and not lost
     ), f"twice for {len(twice)} people, e.g. {twice[:3]}; not at all for {len(lost)}, e.g. {sorted(lost)[:3]}"
     assert (
         len(unconfirmed) <= world.kills * IN_FLIGHT
-    ), f"of {len(unconfirmed)} messages nobody knows whether they arrived: more than the kills explain"
+    ), f"{len(unconfirmed)} messages are unconfirmed: more than the kills explain"
     assert not ledger["refused"], f"Telegram refused {ledger['refused']} messages: the limits were not kept"
     return len(unconfirmed)

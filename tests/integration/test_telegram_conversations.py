@@ -23,7 +23,7 @@ from support.world import BOT_TOKEN, COURSE, World, eventually, free_port
 
 HERE = pathlib.Path(__file__).resolve().parent
 LANGUAGES = ("ru", "uk", "en")
-SPEEDUP = 10  # than Telegram, which takes a message a second for each chat
+SPEEDUP = 10  # times Telegram's limit of one message a second for each chat
 # text that differs between runs
 VARIABLE = [
     (re.compile(r"(Order|Заказ|Замовлення) \d+\."), r"\1 <number>."),
@@ -63,26 +63,26 @@ class Conversation:
     def write(self, text, shown=None):
         self.record_action(shown or text, lambda: self.phone.send(text))
 
-    def press(self, begins):
-        """The last message that has such a button."""
-        message = self.phone.last_with_button(begins)
+    def press(self, prefix):
+        """Presses the button whose data begins with `prefix`, in the last message that has one."""
+        message = self.phone.last_with_button(prefix)
         assert (
             message is not None
-        ), f"no button {begins}; on the phone: {[m.get('text') for m in self.phone.messages()[-3:]]}"
+        ), f"no button {prefix}; on the phone: {[m.get('text') for m in self.phone.messages()[-3:]]}"
         name = next(
-            text for text, _, value in self.phone.buttons(message) if value == self.phone.button(message, begins)
+            text for text, _, value in self.phone.buttons(message) if value == self.phone.button(message, prefix)
         )
-        self.record_action(f"[{CLOCK.sub('<now>', name)}]", lambda: self.phone.press(message, begins))
+        self.record_action(f"[{CLOCK.sub('<now>', name)}]", lambda: self.phone.press(message, prefix))
 
-    def record_event(self, what, action, sees=True):
-        """An external event about which the bot sends a notification."""
+    def record_event(self, description, action, expects_message=True):
+        """Causes an external event, and records the screen, by default once the bot has sent a notification."""
         before = dict(self.seen)
-        self.lines.append(f"({what})")
+        self.lines.append(f"({description})")
         action()
-        if sees:
+        if expects_message:
             eventually(
                 60,
-                f"the bot reports that {what}",
+                f"the bot reports that {description}",
                 lambda: {m["message_id"]: m for m in self.phone.messages()} != before,
             )
         self._record_screen()
@@ -92,11 +92,11 @@ class Conversation:
             "select count(*) from telegram.updates where chat_id = %s and handled_at is not null", self.phone.id
         )[0][0]
 
-    def record_action(self, what, action):
+    def record_action(self, description, action):
         before = self._handled()
-        self.lines.append("> " + what)
+        self.lines.append("> " + description)
         action()
-        eventually(30, f"{what} is handled", lambda: self._handled() > before)
+        eventually(30, f"{description} is handled", lambda: self._handled() > before)
         self._record_screen()
 
     def _record_screen(self):
@@ -142,35 +142,35 @@ def link_by_phone(world, language, number):
     add_user_without_stepik(
         world, email=f"max-{language}@example.org", first_name="Max", locale=language, phone="+" + number
     )
-    c = Conversation(world, user, "somebody whose phone number his teacher has written down")
-    c.write("/link")
-    c.press("link_phone")
-    c.record_action("[[his number]]", lambda: world.control("POST", "/telegram/contact", {"user": user}))
-    c.press("link_yes")
-    return c
+    chat = Conversation(world, user, "somebody whose phone number his teacher has written down")
+    chat.write("/link")
+    chat.press("link_phone")
+    chat.record_action("[[his number]]", lambda: world.control("POST", "/telegram/contact", {"user": user}))
+    chat.press("link_yes")
+    return chat
 
 
 def link_by_email(world, language, mailbox):
     user = world.control("POST", "/telegram/users", {"first_name": "Zoe", "language_code": language})["user"]
     address = f"zoe-{language}@example.org"
     add_user_without_stepik(world, email=address, first_name="Zoe", locale=language)
-    c = Conversation(world, user, "a stranger, who has an account after all")
+    chat = Conversation(world, user, "a stranger, who has an account after all")
     for text in ("/start", "/my", "/link"):
-        c.write(text)
-    c.press("link_email")
-    c.write("nobody")
-    c.write(address, "<her e-mail>")
+        chat.write(text)
+    chat.press("link_email")
+    chat.write("nobody")
+    chat.write(address, "<her e-mail>")
     message = eventually(30, "the code is mailed", lambda: mailbox.to.get(address))
-    c.write("00000000")
-    c.write(re.search(r"\b\d{8}\b", message)[0], "<the code>")
-    return c
+    chat.write("00000000")
+    chat.write(re.search(r"\b\d{8}\b", message)[0], "<the code>")
+    return chat
 
 
 def student_conversation(world, language, stepik_id, lessons):
-    c = Conversation(world, stepik_id + OFFSET, "a student")
-    c.write("/start")
-    for begins in ("back_", "sec_", "back_", "courses", "back_", "sec_", f"lesson_{COURSE}_{lessons[0]}", "sec_"):
-        c.press(begins)
+    chat = Conversation(world, stepik_id + OFFSET, "a student")
+    chat.write("/start")
+    for prefix in ("back_", "sec_", "back_", "courses", "back_", "sec_", f"lesson_{COURSE}_{lessons[0]}", "sec_"):
+        chat.press(prefix)
     for text in (
         "/home",
         "/library",
@@ -184,8 +184,8 @@ def student_conversation(world, language, stepik_id, lessons):
         "hello",
         "/nonsense",
     ):
-        c.write(text)
-    c.record_event("a lesson is passed on Stepik", lambda: world.pass_lesson(stepik_id, lessons[0]))
+        chat.write(text)
+    chat.record_event("a lesson is passed on Stepik", lambda: world.pass_lesson(stepik_id, lessons[0]))
     for text in (
         "/check",
         "/my",
@@ -198,41 +198,41 @@ def student_conversation(world, language, stepik_id, lessons):
         "/site",
         "/notify",
     ):
-        c.write(text)
-    c.press("notify_quiet")
-    c.press("notify_zone_Europe/Moscow")
-    for begins in ("notify_topic", "notify_topic_0_news", "notify_topic_1_news"):
-        c.press(begins)
-    c.write("/lang")
-    c.press(f"lang_{language}")
-    c.write("/stop")
-    c.write("/cancel")
-    return c
+        chat.write(text)
+    chat.press("notify_quiet")
+    chat.press("notify_zone_Europe/Moscow")
+    for prefix in ("notify_topic", "notify_topic_0_news", "notify_topic_1_news"):
+        chat.press(prefix)
+    chat.write("/lang")
+    chat.press(f"lang_{language}")
+    chat.write("/stop")
+    chat.write("/cancel")
+    return chat
 
 
 def author_conversation(world, author, student, lessons):
-    c = Conversation(world, author + OFFSET, "an author")
+    chat = Conversation(world, author + OFFSET, "an author")
     enable_staff_commands(world)
-    c.write("/admin")
-    c.press("staff_problems")
-    c.press("staff_today")
-    c.press("staff_find")
-    c.write(str(student), "<Stepik's number of the student>")
-    c.press("staff_lessons_")
-    c.press("staff_lesson_")
-    c.press("staff_open_")
-    c.write("He was ill, and knows it all.")
-    c.press("staff_neutral")
-    c.write("/admin")
-    c.press("cast_new")
-    c.press("cast_to_")
-    c.write("Tomorrow at <ten> we meet live.")
-    c.press("cast_edit_")
-    c.write("/cancel")
-    c.write("/admin")
-    c.press("cast_list")
-    c.write("/stats")
-    c.write("/broadcast")
+    chat.write("/admin")
+    chat.press("staff_problems")
+    chat.press("staff_today")
+    chat.press("staff_find")
+    chat.write(str(student), "<Stepik's number of the student>")
+    chat.press("staff_lessons_")
+    chat.press("staff_lesson_")
+    chat.press("staff_open_")
+    chat.write("He was ill, and knows it all.")
+    chat.press("staff_neutral")
+    chat.write("/admin")
+    chat.press("cast_new")
+    chat.press("cast_to_")
+    chat.write("Tomorrow at <ten> we meet live.")
+    chat.press("cast_edit_")
+    chat.write("/cancel")
+    chat.write("/admin")
+    chat.press("cast_list")
+    chat.write("/stats")
+    chat.write("/broadcast")
 
     def enable_second_factor(until):
         world.sql(
@@ -242,14 +242,16 @@ def author_conversation(world, author, student, lessons):
             author + OFFSET,
         )
 
-    c.record_event("a second factor is set up on the site", lambda: enable_second_factor("0 s"), sees=False)
-    c.write("/admin")
-    c.record_event("it is shown there", lambda: enable_second_factor("12 hours"), sees=False)
-    c.write("/admin")
-    c.press("staff_find")
-    c.record_event("twelve hours go by", lambda: enable_second_factor("0 s"), sees=False)
-    c.write(str(student), "<Stepik's number of the student>")
-    return c
+    chat.record_event(
+        "a second factor is set up on the site", lambda: enable_second_factor("0 s"), expects_message=False
+    )
+    chat.write("/admin")
+    chat.record_event("it is shown there", lambda: enable_second_factor("12 hours"), expects_message=False)
+    chat.write("/admin")
+    chat.press("staff_find")
+    chat.record_event("twelve hours go by", lambda: enable_second_factor("0 s"), expects_message=False)
+    chat.write(str(student), "<Stepik's number of the student>")
+    return chat
 
 
 def support_conversation(world, language, author, account):
@@ -281,15 +283,15 @@ def attendee_conversation(school, language):
         show["show_id"],
     )
     person = add_person(school, "Anna", "Bell", language)
-    c = Conversation(school.world, add_telegram(school, person).id, "a ticket's holder")
-    c.seen = {m["message_id"]: m for m in c.phone.messages()}
-    c.record_event("a free ticket is taken", lambda: (buy(school, person, show), wait_for_ticket_images(c, 1)))
-    c.write("/menu")
-    return c, show
+    chat = Conversation(school.world, add_telegram(school, person).id, "a ticket's holder")
+    chat.seen = {m["message_id"]: m for m in chat.phone.messages()}
+    chat.record_event("a free ticket is taken", lambda: (buy(school, person, show), wait_for_ticket_images(chat, 1)))
+    chat.write("/menu")
+    return chat, show
 
 
-def wait_for_ticket_images(c, count):
-    eventually(120, "the QR code is in the chat", lambda: sum("photo" in m for m in c.phone.messages()) == count)
+def wait_for_ticket_images(chat, count):
+    eventually(120, "the QR code is in the chat", lambda: sum("photo" in m for m in chat.phone.messages()) == count)
 
 
 def attendee_conversations(world):
@@ -299,17 +301,17 @@ def attendee_conversations(world):
     found = {language: attendee_conversation(school, language) for language in LANGUAGES}
     for _, show in found.values():
         move_start_to_next_hour(school, show)
-    for c, _ in found.values():
-        c.record_event("the event begins in an hour", lambda: wait_for_ticket_images(c, 2), sees=False)
-    return {language: c for language, (c, _) in found.items()}
+    for chat, _ in found.values():
+        chat.record_event("the event begins in an hour", lambda: wait_for_ticket_images(chat, 2), expects_message=False)
+    return {language: chat for language, (chat, _) in found.items()}
 
 
 def approver_conversation(school, language, channel):
     world = school.world
     world.sql("delete from accounts.user_roles")
     person = add_person(school, "Vera", "Bell", language)
-    c = Conversation(world, add_telegram(school, person).id, "an author with posts to approve")
-    c.seen = {m["message_id"]: m for m in c.phone.messages()}
+    chat = Conversation(world, add_telegram(school, person).id, "an author with posts to approve")
+    chat.seen = {m["message_id"]: m for m in chat.phone.messages()}
     world.sql("insert into accounts.user_roles (user_id, role, course_id) values (%s, 'author', %s)", person.id, COURSE)
     text = "**{{title}}**: {{price}}\n{{link}}"
     first, second = (add_post(school, [channel], approve=False, locale=language, texts=[text]) for _ in range(2))
@@ -319,40 +321,40 @@ def approver_conversation(school, language, channel):
     def state_of(post):
         return world.gateway("GET", f"/v1/posts/{post['post_id']}")["state"]
 
-    c.record_event(
+    chat.record_event(
         "two drafts have waited for five minutes",
         lambda: world.sql("update posts.posts set approval_reminder_at = now() where state = 'draft'"),
     )
     enable_staff_commands(world)
-    c.press("staff_post_")
-    assert any("/posters/" in m.get("link_preview_options", {}).get("url", "") for m in c.phone.messages())
-    c.record_event(
+    chat.press("staff_post_")
+    assert any("/posters/" in m.get("link_preview_options", {}).get("url", "") for m in chat.phone.messages())
+    chat.record_event(
         "a colleague changes the text",
         lambda: world.sql(
             "update posts.posts set texts = %s, revision = revision + 1 where post_id = %s",
             [text + "\n100 ₽"],
             first["post_id"],
         ),
-        sees=False,
+        expects_message=False,
     )
-    c.press("staff_postyes_")
-    c.record_event(
+    chat.press("staff_postyes_")
+    chat.record_event(
         "the price rises",
         lambda: world.sql("update billing.prices set amount = amount + 10000 where amount > 0"),
-        sees=False,
+        expects_message=False,
     )
-    c.press("staff_postyes_")
+    chat.press("staff_postyes_")
     assert state_of(first) == "draft"
-    question = c.phone.last_with_button("staff_postyes_")
-    c.press("staff_postyes_")
-    c.record_action("[the same button again]", lambda: c.phone.press(question, "staff_postyes_"))
+    question = chat.phone.last_with_button("staff_postyes_")
+    chat.press("staff_postyes_")
+    chat.record_action("[the same button again]", lambda: chat.phone.press(question, "staff_postyes_"))
     assert state_of(first) == "approved"
-    c.press("staff_posts")
-    c.press("staff_post_")
-    c.press("staff_postno_")
-    c.press("staff_postend_")
+    chat.press("staff_posts")
+    chat.press("staff_post_")
+    chat.press("staff_postno_")
+    chat.press("staff_postend_")
     assert state_of(second) == "cancelled"
-    return c
+    return chat
 
 
 def approver_conversations(world):
@@ -402,24 +404,24 @@ def record_conversations(world, mailbox, mail_port):
 
     wait_out_end_of_day(300)  # the authors read how many students have passed a lesson today
     with ThreadPoolExecutor() as side_by_side:
-        found = dict(zip(LANGUAGES, side_by_side.map(students, LANGUAGES)))
+        conversations = dict(zip(LANGUAGES, side_by_side.map(students, LANGUAGES)))
     for language, ((student, _), (author, _)) in people.items():
-        found[language].append(author_conversation(world, author, student, lessons))
+        conversations[language].append(author_conversation(world, author, student, lessons))
     world.gateway(
         "POST",
         "/v1/faq",
         {"list": f"course/{COURSE}", "question": "Is there a certificate?", "answer": "Yes, from Stepik."},
     )
     for language, (_, (author, account)) in people.items():
-        found[language] += support_conversation(world, language, author, account)
-    for language, c in [*attendee_conversations(world).items(), *approver_conversations(world).items()]:
-        found[language].append(c)
-    found = {
-        language: "\n".join("\n".join(c.lines) for c in all_of_them).replace("\n\n\n", "\n\n") + "\n"
-        for language, all_of_them in found.items()
+        conversations[language] += support_conversation(world, language, author, account)
+    for language, chat in [*attendee_conversations(world).items(), *approver_conversations(world).items()]:
+        conversations[language].append(chat)
+    conversations = {
+        language: "\n".join("\n".join(chat.lines) for chat in chats).replace("\n\n\n", "\n\n") + "\n"
+        for language, chats in conversations.items()
     }
     world.assert_no_crashes()
-    return found
+    return conversations
 
 
 @pytest.fixture(scope="module")

@@ -28,8 +28,8 @@ def test_each_message_is_delivered_once_despite_kills():
         students = world.control("POST", "/students", {"count": STUDENTS})["students"]
         people = [s["user"] + OFFSET for s in students]
         for s in students:
-            created = world.gateway("POST", "/v1/users", {"email": s["email"], "stepik_user_id": s["user"]})["id"]
-            link_account(world, s["user"], created)
+            user_id = world.gateway("POST", "/v1/users", {"email": s["email"], "stepik_user_id": s["user"]})["id"]
+            link_account(world, s["user"], user_id)
         eventually(
             60,
             "everybody is a student of the course",
@@ -59,14 +59,15 @@ def test_each_message_is_delivered_once_despite_kills():
         world.control("DELETE", "/faults")
         check_against_telegram(world)
         world.assert_no_crashes()
-        unsure = world.sql("select count(*) from telegram.messages where unconfirmed_at is not null")[0][0]
+        unconfirmed = world.sql("select count(*) from telegram.messages where unconfirmed_at is not null")[0][0]
         print(
             f"{STUDENTS * (ROUNDS + 1)} answers, {STUDENTS} notifications, {world.kills} kills;"
-            f" of {unsure} messages nobody could know"
+            f" {unconfirmed} messages are unconfirmed"
         )
 
 
 def count_replies(world):
+    """Priority 0 is message_priority::reply."""
     replies = "select count(*) from telegram.messages where state in ('sent', 'unconfirmed') and priority = 0"
     return world.sql(replies)[0][0]
 
@@ -80,15 +81,17 @@ def count_notifications(world):
 
 def check_against_telegram(world):
     """The delivered messages match the ledger, and duplicates are marked in it."""
-    ours = dict(world.sql("select chat_id, count(*) from telegram.messages where state = 'sent' group by 1"))
-    unsure = {chat for chat, in world.sql("select chat_id from telegram.messages where unconfirmed_at is not null")}
+    recorded = dict(world.sql("select chat_id, count(*) from telegram.messages where state = 'sent' group by 1"))
+    unconfirmed = {
+        chat for chat, in world.sql("select chat_id from telegram.messages where unconfirmed_at is not null")
+    }
     ledger = world.control("GET", "/telegram/ledger")
-    theirs = Counter(e["chat"] for e in ledger["entries"] if e["action"] == "sent")
-    often = dict(world.sql("select chat_id, count(*) from telegram.messages group by 1"))
-    exhausted = [chat for chat in theirs if theirs[chat] > 2 * often[chat]]
-    assert not exhausted, f"something came a third time in {len(exhausted)} chats, e.g. {exhausted[:3]}"
-    lost = [chat for chat in ours if theirs[chat] < ours[chat]]
-    doubled = [chat for chat in ours if theirs[chat] > ours[chat] and chat not in unsure]
+    delivered = Counter(e["chat"] for e in ledger["entries"] if e["action"] == "sent")
+    queued = dict(world.sql("select chat_id, count(*) from telegram.messages group by 1"))
+    tripled = [chat for chat in delivered if delivered[chat] > 2 * queued[chat]]
+    assert not tripled, f"something came a third time in {len(tripled)} chats, e.g. {tripled[:3]}"
+    lost = [chat for chat in recorded if delivered[chat] < recorded[chat]]
+    doubled = [chat for chat in recorded if delivered[chat] > recorded[chat] and chat not in unconfirmed]
     assert (
         not lost and not doubled
     ), f"lost in {len(lost)} chats, e.g. {lost[:3]}; twice without a mark in {len(doubled)}, e.g. {doubled[:3]}"

@@ -17,7 +17,7 @@ pytestmark = [pytest.mark.long("faults"), pytest.mark.optimised, pytest.mark.tim
 
 PEOPLE = 150  # of each kind
 WITH_PASSWORD = 20  # of each kind: more than 50 wrong passwords slow the network down
-MAX_GUESS_RATE = 0.75  # the share of guesses from one pair of responses
+MAX_GUESS_RATE = 0.75  # the share of right guesses, each from one pair of responses
 CODE = "777777777"
 
 
@@ -29,13 +29,13 @@ def make_identity(name, n, stepik_user_id):
     }
 
 
-def measure_guess_rate(name, ask, these, those):
-    """Times `ask` of each person once. Returns the share of right guesses, 0.5 to 1."""
+def measure_guess_rate(name, send_request, existing, missing):
+    """Times one request for each person. Returns how often the time tells the two groups apart, 0.5 to 1."""
     times = ([], [])
-    turns = [(0, who) for who in these] + [(1, who) for who in those]
-    for kind, who in random.sample(turns, len(turns)):
+    turns = [(0, person) for person in existing] + [(1, person) for person in missing]
+    for kind, person in random.sample(turns, len(turns)):
         started_at = time.perf_counter()
-        ask(who)
+        send_request(person)
         times[kind].append(1000 * (time.perf_counter() - started_at))
     slower = statistics.fmean(a > b for a in times[0] for b in times[1])
     print(
@@ -54,12 +54,12 @@ def add_hidden_students(world):
         lambda: world.sql("select count(*) from learning.v_enrollments where course_id = %s", COURSE)[0][0] >= PEOPLE,
     )
     hidden = [make_identity("here", n, number) for n, (number, _) in enumerate(students)]
-    for who, (_, user_id) in zip(hidden, students):
+    for person, (_, user_id) in zip(hidden, students):
         world.sql(
             "update accounts.users set email = %s, phone = %s, email_verified_at = now(), stepik_verified_at = now()"
             " where id = %s",
-            who["email"],
-            who["phone"][1:],
+            person["email"],
+            person["phone"][1:],
             user_id,
         )
     return hidden
@@ -68,9 +68,9 @@ def add_hidden_students(world):
 def set_passwords(world, hidden, nobodies):
     """Bob signs in to the accounts that he created, and sets a password. The hidden people have one, too."""
     password = "quite another phrase"
-    for who in hidden + nobodies:
+    for person in hidden + nobodies:
         bob = Visitor(world.gateway_url)
-        bob.send("/login", "/login", email=who["email"], code=CODE)
+        bob.send("/login", "/login", email=person["email"], code=CODE)
         bob.send("/profile/password", "/profile/password", password=password, again=password)
     world.sql(
         "insert into accounts.password_hashes (user_id, hash) select id, (select min(hash)"
@@ -89,41 +89,47 @@ def test_response_times_do_not_reveal_accounts():
         key = create_other_author(world)
         hidden = add_hidden_students(world)
         world.stop("stepik-sync")
-        nobodies = [make_identity("none", n, who["stepik_user_id"] + 100_000) for n, who in enumerate(hidden)]
+        nobodies = [make_identity("none", n, person["stepik_user_id"] + 100_000) for n, person in enumerate(hidden)]
 
         def api(method, path, body=None, status=(200, 201)):
             response = call(world.gateway_url, method, path, body, key)
             assert response[0] in status, f"{method} {path}: {response}"
 
-        def wrong_password(who):
+        def wrong_password(person):
             with contextlib.suppress(Refused):
                 Visitor(world.gateway_url).send(
-                    "/login/password", "/login/password", email=who["email"], password="wrong, of course"
+                    "/login/password", "/login/password", email=person["email"], password="wrong, of course"
                 )
 
         def dry_run(field):
-            return lambda who: api(
-                "POST", "/v1/users", {"email": "x@a.io", field: who[field], "dry_run": True}, (200, 201, 409)
+            return lambda person: api(
+                "POST", "/v1/users", {"email": "x@a.io", field: person[field], "dry_run": True}, (200, 201, 409)
             )
 
-        questions = {
-            "search by email": lambda who: api("GET", f"/v1/users?email={who['email']}"),
-            "search by Stepik number": lambda who: api("GET", f"/v1/users?stepik_user_id={who['stepik_user_id']}"),
-            "why": lambda who: api(
+        requests = {
+            "search by email": lambda person: api("GET", f"/v1/users?email={person['email']}"),
+            "search by Stepik number": lambda person: api(
+                "GET", f"/v1/users?stepik_user_id={person['stepik_user_id']}"
+            ),
+            "access explanation": lambda person: api(
                 "GET",
-                f"/v1/access-explanation?user={who['email']}&course={OTHER_AUTHORS_COURSE}&lesson=1",
+                f"/v1/access-explanation?user={person['email']}&course={OTHER_AUTHORS_COURSE}&lesson=1",
                 status=(404,),
             ),
             **{f"dry run, {field}": dry_run(field) for field in ("email", "phone", "stepik_user_id")},
-            "import": lambda who: api(
-                "POST", "/v1/imports", {"table": ",".join(who) + "\n" + ",".join(map(str, who.values()))}
+            "import": lambda person: api(
+                "POST", "/v1/imports", {"table": ",".join(person) + "\n" + ",".join(map(str, person.values()))}
             ),
-            "guest": lambda who: api("POST", "/v1/guests", {"course_id": OTHER_AUTHORS_COURSE, "email": who["email"]}),
-            "new student": lambda who: api("POST", "/v1/users", {**who, "boom_code": CODE}),
+            "guest": lambda person: api(
+                "POST", "/v1/guests", {"course_id": OTHER_AUTHORS_COURSE, "email": person["email"]}
+            ),
+            "new student": lambda person: api("POST", "/v1/users", {**person, "boom_code": CODE}),
         }
-        right = {name: measure_guess_rate(name, ask, hidden, nobodies) for name, ask in questions.items()}
+        guess_rates = {
+            name: measure_guess_rate(name, send_request, hidden, nobodies) for name, send_request in requests.items()
+        }
         set_passwords(world, hidden[:WITH_PASSWORD], nobodies[:WITH_PASSWORD])
-        right["wrong password"] = measure_guess_rate(
+        guess_rates["wrong password"] = measure_guess_rate(
             "wrong password", wrong_password, hidden[:WITH_PASSWORD], nobodies[:WITH_PASSWORD]
         )
 
@@ -131,6 +137,6 @@ def test_response_times_do_not_reveal_accounts():
         assert (
             measure_guess_rate("control: Bob's own students", dry_run("email"), nobodies, strangers) > MAX_GUESS_RATE
         ), "the control shows no difference, so this machine is too noisy for the test"
-        leaking = [name for name, share in right.items() if share > MAX_GUESS_RATE]
+        leaking = [name for name, share in guess_rates.items() if share > MAX_GUESS_RATE]
         assert not leaking, f"timing reveals which accounts exist: {', '.join(leaking)}"
-    print(f"{len(right)} questions take the same time for a hidden person and for nobody")
+    print(f"{len(guess_rates)} requests take the same time for a hidden person and for nobody")

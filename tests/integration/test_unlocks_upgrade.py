@@ -116,10 +116,10 @@ class EarlierSchool(School):
             "select lesson_id, open, reason from access.v_lesson_decision where user_id = %s", user
         )
         # A merge used to make up a manual grant. Its lesson now has its true basis.
-        same = {"granted_manually": "stays_open"} if name.startswith("merged") else {}
-        same["not_checked"] = "no_stepik_account"  # stepik-sync looks for an address in its own time.
+        equivalent = {"granted_manually": "stays_open"} if name.startswith("merged") else {}
+        equivalent["not_checked"] = "no_stepik_account"  # stepik-sync looks for an address in its own time.
         found = ((lesson, stages.get(lesson), is_open, reason) for lesson, is_open, reason in decided)
-        return {lesson: [same.get(part, part) for part in verdict] for lesson, *verdict in found}
+        return {lesson: [equivalent.get(part, part) for part in verdict] for lesson, *verdict in found}
 
 
 def fill(school):
@@ -189,7 +189,11 @@ def test_every_student_keeps_their_verdicts_on_the_same_terms():
 
         def live_codes():
             emails = {school.students[name]["email"] for name in verdicts}
-            return {(one["media"], one["hash"]) for one in world.buyers() if one["live"] and one["email"] in emails}
+            return {
+                (buyer["media"], buyer["hash"])
+                for buyer in world.buyers()
+                if buyer["live"] and buyer["email"] in emails
+            }
 
         # boomstream-grant does not see these before the upgrade.
         assert world.stop("boomstream-grant") == 0

@@ -95,7 +95,7 @@ def primary_keys(world, tables):
 
 def lasting_tables(world):
     """(table, its key columns), except for the tables whose rows the daemons delete when their work is done."""
-    return [one for one in world.sql(SELECT_PRIMARY_KEYS) if not re.fullmatch(TRANSIENT_TABLES, one[0])]
+    return [table for table in world.sql(SELECT_PRIMARY_KEYS) if not re.fullmatch(TRANSIENT_TABLES, table[0])]
 
 
 def passes_in_new_queue(world):

@@ -9,6 +9,7 @@ from support.versions import consecutive_programs
 
 pytestmark = [pytest.mark.long("upgrade"), pytest.mark.modules()]
 
+# A checksum that differs makes `upgrade` apply these files again.
 MAKE_PENDING = "update access.schema_migrations set sha256 = '' where name ~ '^sql/'"
 
 

@@ -58,26 +58,26 @@ class Target:
     free_lesson: int = None
 
 
-answered = collections.Counter()  # by status; 0: cut
+status_counts = collections.Counter()  # 0: the connection was cut; "held": the attacker left it open
 
 
 class Connection:
     """One connection, opened again whenever it is cut."""
 
     def __init__(self, target):
-        self.connection = http.client.HTTPConnection("127.0.0.1", target.port, timeout=60)
+        self.http = http.client.HTTPConnection("127.0.0.1", target.port, timeout=60)
 
     def ask(self, method, path, body=None, **headers):
         """Status, headers and the beginning of the text; 0 where the connection was cut."""
         try:
-            self.connection.request(method, path, body, {k.replace("_", "-"): v for k, v in headers.items()})
-            response = self.connection.getresponse()
+            self.http.request(method, path, body, {k.replace("_", "-"): v for k, v in headers.items()})
+            response = self.http.getresponse()
             content = response.read()
-            answered[response.status] += 1
+            status_counts[response.status] += 1
             return response.status, response.headers, content[:200_000].decode("utf-8", "replace")
         except (OSError, http.client.HTTPException):
-            self.connection.close()
-            answered[0] += 1
+            self.http.close()
+            status_counts[0] += 1
             return 0, {}, ""
 
 
@@ -91,14 +91,14 @@ def random_bytes(size):
 
 def send_and_stall(target, sent, seconds):
     """Sends these chunks, reads nothing, and hangs up after `seconds`."""
-    with socket.socket() as s:
-        s.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
-        s.settimeout(seconds)
+    with socket.socket() as client:
+        client.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+        client.settimeout(seconds)
         try:
-            s.connect(("127.0.0.1", target.port))
-            answered["held"] += 1
+            client.connect(("127.0.0.1", target.port))
+            status_counts["held"] += 1
             for piece in sent:
-                s.sendall(piece)
+                client.sendall(piece)
         except OSError:
             return
         select.select([], [], [], seconds)
@@ -108,19 +108,18 @@ class Buyer:
     """The student at the page of a package."""
 
     def __init__(self, target):
-        self.line, self.cookie = Connection(target), target.student_cookie
-        self.csrf = re.search(r'name="csrf" value="([^"]+)"', self.line.ask("GET", "/profile", Cookie=self.cookie)[2])[
-            1
-        ]
+        self.connection, self.cookie = Connection(target), target.student_cookie
+        _, _, page = self.connection.ask("GET", "/profile", Cookie=self.cookie)
+        self.csrf = re.search(r'name="csrf" value="([^"]+)"', page)[1]
 
-    def upload(self, package, once, size=5_000_000):
-        """The status. `once` becomes the id of the task."""
+    def upload(self, package, nonce, size=5_000_000):
+        """The status. `nonce` becomes the id of the task."""
         part = '--cut\r\nContent-Disposition: form-data; name="{}"{}\r\n\r\n'.format
-        before = f"{part('csrf', '')}{self.csrf}\r\n{part('nonce', '')}{once}\r\n" + part(
+        before = f"{part('csrf', '')}{self.csrf}\r\n{part('nonce', '')}{nonce}\r\n" + part(
             "file", '; filename="work.bin"'
         )
         pieces = (before.encode(), random_bytes(size), b"\r\n--cut--\r\n")
-        return self.line.ask(
+        return self.connection.ask(
             "POST",
             f"/homework/{package}",
             pieces,
@@ -130,23 +129,25 @@ class Buyer:
         )[0]
 
     def cancel(self, task):
-        self.line.ask("POST", f"/homework/{task}/cancel", f"csrf={self.csrf}", Cookie=self.cookie, Content_Type=FORM)
+        self.connection.ask(
+            "POST", f"/homework/{task}/cancel", f"csrf={self.csrf}", Cookie=self.cookie, Content_Type=FORM
+        )
 
 
 def large_bodies(target):
     """An anonymous client sends 5.2 MB: no cookie, no csrf field, no such package."""
-    line = Connection(target)
-    return lambda: line.ask("POST", f"/homework/{uuid.uuid4()}", random_bytes(5_200_000), Content_Type=FORM)
+    connection = Connection(target)
+    return lambda: connection.ask("POST", f"/homework/{uuid.uuid4()}", random_bytes(5_200_000), Content_Type=FORM)
 
 
 def large_uploads(target):
-    """A student does the same, with a csrf field."""
+    """A student uploads 5.2 MB to a package that does not exist."""
     buyer = Buyer(target)
     return lambda: buyer.upload(uuid.uuid4(), uuid.uuid4(), 5_200_000)
 
 
-def all_but_the_last_byte(target, who=""):
-    head = f"POST /homework/{target.package} HTTP/1.1\r\nHost: x\r\n{who}Content-Type: {FORM}\r\nContent-Length: 5200001\r\n\r\n"
+def all_but_the_last_byte(target, cookie_header=""):
+    head = f"POST /homework/{target.package} HTTP/1.1\r\nHost: x\r\n{cookie_header}Content-Type: {FORM}\r\nContent-Length: 5200001\r\n\r\n"
     return lambda: send_and_stall(target, (head.encode(), random_bytes(5_200_000)), 13)
 
 
@@ -166,9 +167,9 @@ def announced_uploads(target):
 
     def step():
         n = random.randrange(len(target.accomplices))
-        with socket.create_connection(("127.0.0.1", target.port), 60, (f"127.0.0.{2 + n % 3}", 0)) as s:
-            s.sendall(head.format(target.accomplices[n]).encode())
-            answered[int(s.recv(12)[9:] or 0)] += 1
+        with socket.create_connection(("127.0.0.1", target.port), 60, (f"127.0.0.{2 + n % 3}", 0)) as client:
+            client.sendall(head.format(target.accomplices[n]).encode())
+            status_counts[int(client.recv(12)[9:] or 0)] += 1
 
     return step
 
@@ -180,8 +181,8 @@ def costliest_logo():
 
 def costly_images(target):
     """The school's logo is set again and again to the legal image that needs the most memory."""
-    line = Connection(target)
-    return lambda: line.ask("PUT", "/v1/school", costliest_logo(), Authorization=f"Bearer {target.admin_token}")
+    connection = Connection(target)
+    return lambda: connection.ask("PUT", "/v1/school", costliest_logo(), Authorization=f"Bearer {target.admin_token}")
 
 
 def many_headers(target):
@@ -192,7 +193,7 @@ def many_headers(target):
         with contextlib.ExitStack() as held:
             for _ in range(50):
                 held.enter_context(socket.create_connection(("127.0.0.1", target.port), 60)).sendall(head)
-                answered["held"] += 1
+                status_counts["held"] += 1
             select.select([], [], [], 13)
 
     return step
@@ -203,43 +204,43 @@ def uploads_and_cancels(target):
     buyer = Buyer(target)
 
     def step():
-        once = uuid.uuid4()
-        buyer.upload(target.package, once)
-        buyer.cancel(once)
+        nonce = uuid.uuid4()
+        buyer.upload(target.package, nonce)
+        buyer.cancel(nonce)
 
     return step
 
 
 def unread_files(target):
     """An author asks for a file of 5 MB with twelve keys, and reads nothing."""
-    asked = "GET /v1/tasks/{}/file HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer {}\r\n\r\n"
-    return lambda: send_and_stall(target, [asked.format(target.task, random.choice(target.file_keys)).encode()], 13)
+    request = "GET /v1/tasks/{}/file HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer {}\r\n\r\n"
+    return lambda: send_and_stall(target, [request.format(target.task, random.choice(target.file_keys)).encode()], 13)
 
 
 def repeated_downloads(target):
     """The same author reads that file again and again."""
-    line = Connection(target)
-    return lambda: line.ask(
+    connection = Connection(target)
+    return lambda: connection.ask(
         "GET", f"/v1/tasks/{target.task}/file", Authorization=f"Bearer {random.choice(target.file_keys)}"
     )
 
 
 def shop(target):
     """An anonymous client reloads a page that billing reads from the database."""
-    line = Connection(target)
-    return lambda: line.ask("GET", "/shop")
+    connection = Connection(target)
+    return lambda: connection.ask("GET", "/shop")
 
 
 def status(target):
-    """The same at monitor."""
-    line = Connection(target)
-    return lambda: line.ask("GET", "/status")
+    """An anonymous client reloads monitor's status page."""
+    connection = Connection(target)
+    return lambda: connection.ask("GET", "/status")
 
 
 def forged_webhooks(target):
     """An anonymous client posts short, long and oversized payment webhooks to an unknown URL."""
-    line = Connection(target)
-    return lambda: line.ask(
+    connection = Connection(target)
+    return lambda: connection.ask(
         "POST",
         f"/billing/webhooks/yookassa/{random.randbytes(16).hex()}",
         random_bytes(random.choice((4000, 64_000, 256_000))),
@@ -248,99 +249,101 @@ def forged_webhooks(target):
 
 
 def wrong_keys(target):
-    """Each is looked up."""
-    line = Connection(target)
-    return lambda: line.ask("GET", "/v1/me", Authorization=f"Bearer cgk_{random.randbytes(32).hex()}")
+    """Random API keys, each of which costs a lookup in the database."""
+    connection = Connection(target)
+    return lambda: connection.ask("GET", "/v1/me", Authorization=f"Bearer cgk_{random.randbytes(32).hex()}")
 
 
 def key_over_its_limit(target):
     """A student's program ignores 429."""
-    line = Connection(target)
-    return lambda: line.ask("GET", "/v1/me/dashboard", Authorization=f"Bearer {target.student_key}")
+    connection = Connection(target)
+    return lambda: connection.ask("GET", "/v1/me/dashboard", Authorization=f"Bearer {target.student_key}")
 
 
 def many_fields(target):
     """An anonymous client's form of half a million fields."""
-    line = Connection(target)
-    return lambda: line.ask("POST", "/language", b"a&" * 500_000, Content_Type=FORM)
+    connection = Connection(target)
+    return lambda: connection.ask("POST", "/language", b"a&" * 500_000, Content_Type=FORM)
 
 
 def deep_json(target):
     """A student's program sends a million brackets."""
-    line = Connection(target)
-    return lambda: line.ask("PATCH", "/v1/me", b"[" * 1_000_000, Authorization=f"Bearer {target.student_key}")
+    connection = Connection(target)
+    return lambda: connection.ask("PATCH", "/v1/me", b"[" * 1_000_000, Authorization=f"Bearer {target.student_key}")
 
 
 def many_streams(target):
     """One student opens page after page and closes none."""
-    open_ones = []
+    streams = []
 
     def step():
-        s = socket.create_connection(("127.0.0.1", target.port), timeout=60)
-        s.sendall(f"GET /dashboard/updates HTTP/1.1\r\nHost: x\r\nCookie: {target.student_cookie}\r\n\r\n".encode())
-        s.recv(4096)
-        answered["held"] += 1
-        open_ones.append(s)
-        if len(open_ones) > 500:
-            open_ones.pop(0).close()
+        client = socket.create_connection(("127.0.0.1", target.port), timeout=60)
+        client.sendall(
+            f"GET /dashboard/updates HTTP/1.1\r\nHost: x\r\nCookie: {target.student_cookie}\r\n\r\n".encode()
+        )
+        client.recv(4096)
+        status_counts["held"] += 1
+        streams.append(client)
+        if len(streams) > 500:
+            streams.pop(0).close()
 
     return step
 
 
 def million_column_import(target):
     """An author's table of a million empty columns, and the list of such tables."""
-    line = Connection(target)
+    connection = Connection(target)
 
     def step():
-        line.ask(
+        connection.ask(
             "POST",
             "/v1/imports",
             json.dumps({"table": "," * 990_000 + "email"}),
             Authorization=f"Bearer {target.author_key}",
         )
-        line.ask("GET", "/v1/imports", Authorization=f"Bearer {target.author_key}")
+        connection.ask("GET", "/v1/imports", Authorization=f"Bearer {target.author_key}")
 
     return step
 
 
 def code_enumeration(target):
-    """Ten thousand rows at a time, to learn from the preview what others have."""
-    line = Connection(target)
+    """An author imports ten thousand access codes at a time, to learn from the preview which ones exist."""
+    connection = Connection(target)
 
     def step():
         start = random.randrange(100_000_000, 999_900_000)
         table = "email,boom_code\n" + "".join(f"x{i}@a.io,{start + i}\n" for i in range(9900))
-        line.ask("POST", "/v1/imports", json.dumps({"table": table}), Authorization=f"Bearer {target.author_key}")
+        connection.ask("POST", "/v1/imports", json.dumps({"table": table}), Authorization=f"Bearer {target.author_key}")
 
     return step
 
 
 def phone_enumeration(target):
-    """The same with phone numbers, and a look at the rows."""
-    line = Connection(target)
+    """Like code_enumeration, with phone numbers. The author then reads the import's rows."""
+    connection = Connection(target)
 
     def step():
         start = random.randrange(380_500_000_000, 380_509_990_000)
         table = "email,phone\n" + "".join(f"x{i}@a.io,+{start + i}\n" for i in range(9900))
-        created = line.ask(
+        created = connection.ask(
             "POST", "/v1/imports", json.dumps({"table": table}), Authorization=f"Bearer {target.author_key}"
         )[2]
         if found := re.search(r'"import_id": ?"([^"]+)"', created):
-            line.ask("GET", f"/v1/imports/{found[1]}/rows", Authorization=f"Bearer {target.author_key}")
+            connection.ask("GET", f"/v1/imports/{found[1]}/rows", Authorization=f"Bearer {target.author_key}")
 
     return step
 
 
 def wrong_passwords(target):
-    """Each costs a hash."""
-    line = Connection(target)
-    _, headers, page = line.ask("GET", "/login/password")
+    """Sign-ins with wrong passwords, each of which costs a password hash."""
+    connection = Connection(target)
+    _, headers, page = connection.ask("GET", "/login/password")
     found = re.search(r'name="csrf" value="([^"]+)"', page)
     cookie = headers.get("Set-Cookie", "").split(";")[0]
 
     def step():
         email = f"student.{random.randrange(1000)}%40example.org"
-        line.ask(
+        connection.ask(
             "POST",
             "/login/password",
             f"csrf={found.group(1)}&email={email}&password=wrong+password",
@@ -355,38 +358,38 @@ PROXY_ADDRESS = "127.0.9.1"  # the gateway trusts its X-Forwarded-For
 
 
 def proxied_connection(target):
-    line = Connection(target)
-    line.connection.source_address = (PROXY_ADDRESS, 0)
-    return line
+    connection = Connection(target)
+    connection.http.source_address = (PROXY_ADDRESS, 0)
+    return connection
 
 
 def sign_in_emails(target):
     """Requests codes for made-up addresses, from ten IPv4 addresses and from all over one IPv6 network."""
-    line = proxied_connection(target)
+    connection = proxied_connection(target)
 
     def step():
         source = random.choice((f"192.0.2.{random.randrange(10)}", f"2001:db8:0:{random.randrange(65536):x}::1"))
-        request_sign_in_code(line, f"{uuid.uuid4().hex}@example.org", source)
+        request_sign_in_code(connection, f"{uuid.uuid4().hex}@example.org", source)
 
     return step
 
 
-def request_sign_in_code(line, email, source):
+def request_sign_in_code(connection, email, source):
     """Returns the page that asks for the code, or nothing after a refusal."""
-    _, headers, page = line.ask("GET", "/login", X_Forwarded_For=source)
+    _, headers, page = connection.ask("GET", "/login", X_Forwarded_For=source)
     if not (found := re.search(r'name="csrf" value="([^"]+)"', page)):
         return ""
     browser = {"Cookie": headers["Set-Cookie"].split(";")[0], "X_Forwarded_For": source}
-    answer, headers, _ = line.ask(
+    response_status, headers, _ = connection.ask(
         "POST", "/login/email", f"csrf={found[1]}&email={email}", Content_Type=FORM, **browser
     )
-    return line.ask("GET", headers["Location"], **browser)[2] if answer == 303 else ""
+    return connection.ask("GET", headers["Location"], **browser)[2] if response_status == 303 else ""
 
 
 def searches_without_match(target):
     """A search without matches is the slowest."""
-    line = Connection(target)
-    return lambda: line.ask(
+    connection = Connection(target)
+    return lambda: connection.ask(
         "GET",
         "/v1/users?q=" + random.choice(("zzzz", "%25%25", "--", "q")),
         Authorization=f"Bearer {target.author_key}",
@@ -395,15 +398,15 @@ def searches_without_match(target):
 
 def unresponsive_daemon(target):
     """An author's API client calls a daemon that accepts connections and never responds."""
-    line = Connection(target)
-    return lambda: line.ask("GET", "/v1/webhooks", Authorization=f"Bearer {target.author_key}")
+    connection = Connection(target)
+    return lambda: connection.ask("GET", "/v1/webhooks", Authorization=f"Bearer {target.author_key}")
 
 
 def repeated_call(target, key, method, path, body=None):
     """A step that sends this request, with an API key unless `key` is None."""
-    line = Connection(target)
+    connection = Connection(target)
     headers = {"Content_Type": "application/json"} | ({"Authorization": f"Bearer {key}"} if key else {})
-    return lambda: line.ask(method, path, None if body is None else json.dumps(body), **headers)
+    return lambda: connection.ask(method, path, None if body is None else json.dumps(body), **headers)
 
 
 def progress_checks(target):
@@ -421,7 +424,7 @@ def grants_and_revokes(target):
 
 
 def broadcast_previews(target):
-    """Each counts the audience and renders a long text."""
+    """An author previews a broadcast, which counts the audience and renders a long text."""
     body = {"course_id": target.course, "audience": "everybody", "subject": "News", "text": "**a** b " * 200}
     return repeated_call(target, target.author_key, "POST", "/v1/broadcast-previews", body)
 
@@ -452,7 +455,7 @@ def forged_certificates(target):
     """A student has a credential of 60 KB checked, whose parts are deeply nested JSON."""
     student, part = Buyer(target), "W1tb" * 5000
     body = f"csrf={student.csrf}&jws={part}.{part}.{part}"
-    return lambda: student.line.ask("POST", "/certificates/check", body, Cookie=student.cookie, Content_Type=FORM)
+    return lambda: student.connection.ask("POST", "/certificates/check", body, Cookie=student.cookie, Content_Type=FORM)
 
 
 def certificate_previews(target):
@@ -472,14 +475,14 @@ def post_subjects(target):
 
 def home_reloads(target):
     """A student reloads Home."""
-    line = Connection(target)
-    return lambda: line.ask("GET", "/dashboard", Cookie=target.student_cookie)
+    connection = Connection(target)
+    return lambda: connection.ask("GET", "/dashboard", Cookie=target.student_cookie)
 
 
 def stalled_players(target):
     """A student keeps reporting that the player does not start."""
-    line = Connection(target)
-    return lambda: line.ask("POST", f"/play/{target.play_link}", "", Cookie=target.student_cookie)
+    connection = Connection(target)
+    return lambda: connection.ask("POST", f"/play/{target.play_link}", "", Cookie=target.student_cookie)
 
 
 def free_lessons(target):
@@ -494,8 +497,8 @@ def deep_checks(target):
 
 def invented_play_links(target):
     """An anonymous client opens links of the Mini App that do not exist."""
-    line = Connection(target)
-    return lambda: line.ask("GET", f"/app/play/{random.randbytes(32).hex()}")
+    connection = Connection(target)
+    return lambda: connection.ask("GET", f"/app/play/{random.randbytes(32).hex()}")
 
 
 # By the daemon that they aim at. These need a large database, and no third party.
@@ -541,10 +544,12 @@ SCHOOL_ATTACKS = {
     "publisher": (post_subjects,),
     "media": MEDIA_ATTACKS,
 }
-# These use hundreds of connections, and are compared with the first.
+# These use hundreds of connections, and each is compared with home_reloads.
 FLOODS = {"database": (home_reloads, stalled_players, free_lessons, deep_checks, invented_play_links)}
-ALL = {attack.__name__: attack for some in (SITE_ATTACKS | SCHOOL_ATTACKS | FLOODS).values() for attack in some}
-AIMS_AT = {attack.__name__: aim for aim, some in (SITE_ATTACKS | SCHOOL_ATTACKS | FLOODS).items() for attack in some}
+ALL = {attack.__name__: attack for attacks in (SITE_ATTACKS | SCHOOL_ATTACKS | FLOODS).values() for attack in attacks}
+AIMS_AT = {
+    attack.__name__: aim for aim, attacks in (SITE_ATTACKS | SCHOOL_ATTACKS | FLOODS).items() for attack in attacks
+}
 
 
 def run(name, target, connections, seconds):
@@ -557,16 +562,16 @@ def run(name, target, connections, seconds):
             while time.monotonic() < until:
                 outcome = step()
                 if AIMS_AT[name] == "media":  # the others count in Connection
-                    answered[outcome] += 1
+                    status_counts[outcome] += 1
         except OSError:
             pass  # rejected for good
 
-    all_of_them = [threading.Thread(target=attack, daemon=True) for _ in range(connections)]
-    for t in all_of_them:
-        t.start()
-    for t in all_of_them:
-        t.join(max(0, until - time.monotonic()))
-    return dict(answered)
+    threads = [threading.Thread(target=attack, daemon=True) for _ in range(connections)]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join(max(0, until - time.monotonic()))
+    return dict(status_counts)
 
 
 if __name__ == "__main__":

@@ -55,7 +55,7 @@ def encode_callback_value(value):
 class BotCrawler:
     """Presses one button of each kind that the bot shows, and answers the bot's questions."""
 
-    def __init__(self, world, telegram_id, after_turn=lambda what: None):
+    def __init__(self, world, telegram_id, after_turn=lambda label: None):
         self.world, self.phone, self.after_turn = world, Phone(world, telegram_id), after_turn
         self._messages = self.phone.messages()
         self.pressed = set()
@@ -89,19 +89,19 @@ class BotCrawler:
             press = {"user": self.phone.id, "message": self._messages[-1]["message_id"], "data": data}
             self._explore(data, lambda: self.world.control("POST", "/telegram/press", press))
 
-    def _explore(self, what, act):
+    def _explore(self, label, act):
         question = self._open_question()
-        buttons = self._act_and_read_buttons(what, act)
-        while (asked := self._open_question()) and asked != question:
-            question = asked
-            buttons += self._act_and_read_buttons(f"the answer to {what}", lambda: self.phone.send(SEARCHES[0]))
+        buttons = self._act_and_read_buttons(label, act)
+        while (next_question := self._open_question()) and next_question != question:
+            question = next_question
+            buttons += self._act_and_read_buttons(f"the answer to {label}", lambda: self.phone.send(SEARCHES[0]))
         for data in buttons:
             self.press(data)
 
     def _open_question(self):
         return self.world.sql("select step, data from telegram.dialogues where chat_id = %s", self.phone.id)
 
-    def _act_and_read_buttons(self, what, act):
+    def _act_and_read_buttons(self, label, act):
         """Returns the buttons of the bot's new and changed messages."""
         sql, chat, before = self.world.sql, self.phone.id, self._messages
         last = sql("select coalesce(max(update_id), 0) from telegram.updates")[0][0]
@@ -109,13 +109,14 @@ class BotCrawler:
         handled = (
             "select failure from telegram.updates where chat_id = %s and update_id > %s and handled_at is not null"
         )
-        ((failure,),) = eventually(120, f"the bot has handled {what}", lambda: sql(handled, chat, last), every=0.02)
-        self.after_turn(what)
-        assert failure is None, what
+        ((failure,),) = eventually(120, f"the bot has handled {label}", lambda: sql(handled, chat, last), every=0.02)
+        self.after_turn(label)
+        assert failure is None, label
+        # Replies have priority 0.
         unsent = (
             "select 1 from telegram.messages where chat_id = %s and priority = 0 and state in ('waiting', 'sending')"
         )
-        eventually(60, f"the bot has responded to {what}", lambda: not sql(unsent, chat), every=0.02)
+        eventually(60, f"the bot has responded to {label}", lambda: not sql(unsent, chat), every=0.02)
         self._messages = self.phone.messages()
         changed = [message for message in self._messages if message not in before]
         self.links.update(re.findall(r'https?://[^\s"\\]+', json.dumps(changed)))

@@ -55,7 +55,7 @@ def in_hours(hours):
 def add_show(school, ticket_types=(("Партер", "500", None),), hours=72, **changes):
     """Publishes a show that begins in `hours` and lasts two, and waits until billing sells it. `ticket_types` are (title,
     roubles, capacity); `changes` go into PUT /v1/shows/{id}: capacity=3, is_online=True. Returns the response:
-    show_id, path, kinds[n]["ticket_type_id"].
+    show_id, path, ticket_types[n]["ticket_type_id"].
     """
     seller(school)
     show = school.world.gateway(
@@ -78,19 +78,13 @@ def add_show(school, ticket_types=(("Партер", "500", None),), hours=72, **
     )
     if show["state"] == "announced":
         ids = [kind["ticket_type_id"] for kind in show["ticket_types"]]
-        eventually(
-            120,
-            "billing sells the show",
-            lambda: school.world.sql("select count(*) from billing.products where product_id = any(%s::uuid[])", ids)[
-                0
-            ][0]
-            == len(ids),
-        )
+        products = "select count(*) from billing.products where product_id = any(%s::uuid[])"
+        eventually(120, "billing sells the show", lambda: school.world.sql(products, ids)[0][0] == len(ids))
     return show
 
 
 def order(person, show, kind=0, quantity=1, tracking_tag=None):
-    """Presses the button on the show's page. Returns the order's id; a free order is paid at once."""
+    """Orders the ticket type with the index `kind`. Returns the order's id; a free order is paid at once."""
     product = show["ticket_types"][kind]["ticket_type_id"]
     page = person.send(
         f"{show['path']}?ticket_type={product}&quantity={quantity}&from={tracking_tag or ''}",

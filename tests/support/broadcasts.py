@@ -5,7 +5,7 @@ from support.phone import OFFSET, Phone, link_account
 from support.world import COURSE, Failed, eventually
 
 NAMES = {"olga": "en", "petro": "uk", "rita": "en", "sam": "en", "tom": "en", "ulla": "en"}
-FIRST = 900_001  # the Stepik ID of the first
+FIRST = 900_001  # the Stepik ID of the first recipient
 
 
 def add_recipients(world, lesson):
@@ -28,16 +28,16 @@ def add_recipients(world, lesson):
         world.sql(
             """insert into learning.enrollments (course_id, stepik_user_id, date_joined, last_viewed, last_read_at, first_seen_at,
                 in_first_sweep, discovery_source)
-            values (%(course)s, %(who)s, now() - interval '3 years', now() - %(days)s * interval '1 day', now(), now(), true, gen_random_uuid());
+            values (%(course)s, %(student)s, now() - interval '3 years', now() - %(days)s * interval '1 day', now(), now(), true, gen_random_uuid());
             insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps, backfill)
-            values (%(course)s, %(who)s, %(lesson)s, false, 1, 2, '{}', false);
-            insert into accounts.at_risk_students values ('%(need)s', %(course)s, %(who)s, now()) on conflict do nothing"""
+            values (%(course)s, %(student)s, %(lesson)s, false, 1, 2, '{}', false);
+            insert into accounts.at_risk_students values ('%(risk)s', %(course)s, %(student)s, now()) on conflict do nothing"""
             % {
                 "course": COURSE,
-                "who": number,
+                "student": number,
                 "days": days,
                 "lesson": lesson,
-                "need": "stuck" if days == 1 else "away",
+                "risk": "stuck" if days == 1 else "away",
             }
         )
     world.sql("update accounts.users set notify_by_email = false where id = %s", ids["sam"])
@@ -51,9 +51,9 @@ def add_recipients(world, lesson):
     return ids, olga
 
 
-def expect(what, got, wanted):
-    if got != wanted:
-        raise Failed(f"{what}: {got}, not {wanted}")
+def expect(description, actual, expected):
+    if actual != expected:
+        raise Failed(f"{description}: {actual}, not {expected}")
 
 
 def check_api(world, ids):
@@ -82,7 +82,7 @@ def check_api(world, ids):
         )
 
     to_tom = {"course_id": COURSE, "user_id": ids["tom"], "text": "Oops"}
-    sent = {world.gateway("POST", "/v1/broadcasts", to_tom, once="to-tom")["broadcast_id"] for _ in range(2)}
+    sent = {world.gateway("POST", "/v1/broadcasts", to_tom, idempotency_key="to-tom")["broadcast_id"] for _ in range(2)}
     expect("broadcasts of one key", len(sent), 1)
     path = f"/v1/broadcasts/{sent.pop()}"
     world.gateway("POST", f"{path}/stop")

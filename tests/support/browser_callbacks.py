@@ -8,7 +8,7 @@ import traceback
 
 @contextlib.contextmanager
 def serve_callbacks(actions):
-    """Yields a URL. POST /NAME there calls actions_taken[NAME], and responds with the result as JSON, or with 500 and the
+    """Yields a URL. POST /NAME there calls actions[NAME], and responds with the result as JSON, or with 500 and the
     traceback."""
 
     class Handler(http.server.BaseHTTPRequestHandler):

@@ -11,9 +11,9 @@ from support.world import COURSE, ROOT, Failed, call, eventually
 VERDICTS = ("genuine", "forged", "edited", "revoked", "replaced")
 
 
-def expect(found, wanted, what):
-    if found != wanted:
-        raise Failed(f"{what}: {found!r}, and not {wanted!r}")
+def expect(actual, expected, description):
+    if actual != expected:
+        raise Failed(f"{description}: {actual!r}, and not {expected!r}")
 
 
 def base64url_encode(data):
@@ -24,8 +24,8 @@ def base64url_decode(part):
     return base64.urlsafe_b64decode(part + "==")
 
 
-def openssl(*args, given=None):
-    return subprocess.run(["openssl", *args], input=given, capture_output=True)
+def openssl(*args, stdin=None):
+    return subprocess.run(["openssl", *args], input=stdin, capture_output=True)
 
 
 class Graduation:
@@ -102,14 +102,14 @@ class Graduation:
                 signed, tail = jws.rsplit(".", 1)
                 signature.write_bytes(base64url_decode(tail))
                 expect(
-                    openssl("dgst", "-sha256", "-verify", key, "-signature", signature, given=signed.encode()).stdout,
+                    openssl("dgst", "-sha256", "-verify", key, "-signature", signature, stdin=signed.encode()).stdout,
                     b"Verified OK\n",
                     "openssl",
                 )
                 forged.append(
                     signed
                     + "."
-                    + base64url_encode(openssl("dgst", "-sha256", "-sign", forger, given=signed.encode()).stdout)
+                    + base64url_encode(openssl("dgst", "-sha256", "-sign", forger, stdin=signed.encode()).stdout)
                 )
         return forged
 
@@ -152,12 +152,12 @@ class Graduation:
         expect(done.returncode, 0, f"the validator's exit status ({done.stderr})")
         for kind, theirs in json.loads(done.stdout).items():
             wanted = ["forged" if kind == "edited" else kind] * count
-            expect(theirs, wanted, f"the validator's verdicts on {kind} papers")
+            expect(theirs, wanted, f"the validator's verdicts on {kind} credentials")
             ours = [
                 self.world.gateway("POST", "/v1/certificate-checks", {"jws": jws})["verdict"]
                 for jws in certificates[kind]
             ]
-            expect(ours, wanted, f"the site's verdicts on {kind} papers")
+            expect(ours, wanted, f"the site's verdicts on {kind} credentials")
         expect(
             call(self.world.gateway_url, "GET", f"/certificates/{students[0]['code']}/credential.jws")[0],
             404,

@@ -60,13 +60,13 @@ def add_channel(school, owner, kind="channel", username=None, permissions=ALL_RI
     return chat
 
 
-def connect_channel(school, owner=None, course=COURSE, is_included_with_course=False, shows=(), **how):
-    """Adds a channel as add_channel(**how) does, and connects it to the course. Returns (chat, channel_id).
+def connect_channel(school, owner=None, course=COURSE, is_included_with_course=False, shows=(), **options):
+    """Adds a channel as add_channel(**options) does, and connects it to the course. Returns (chat, channel_id).
 
     Without an `owner`, a new stranger owns the chat. `is_included_with_course` and `shows` (ids) say who gets the channel without buying it.
     """
     world = school.world
-    chat = add_channel(school, owner or new_telegram_user(school), **how)
+    chat = add_channel(school, owner or new_telegram_user(school), **options)
     ((channel_id,),) = eventually(
         120,
         "the bot knows the channel",

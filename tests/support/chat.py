@@ -42,10 +42,10 @@ class Reader:
         self.edge, self.person, self.show = school.media.edge_url, person, show
         self.token, self.batch, self.shown = token_of(person, show), {"n": -1}, {}
 
-    def ask(self, n):
+    def ask(self, batch_number):
         """(status, batch). A token that was unused for a minute is renewed."""
         for _ in range(2):
-            response = call(self.edge, "GET", f"/media/{self.token}/{self.show['show_id']}/batch/{n}")
+            response = call(self.edge, "GET", f"/media/{self.token}/{self.show['show_id']}/batch/{batch_number}")
             if response[0] != 403:
                 break
             self.token = token_of(self.person, self.show)

@@ -13,7 +13,7 @@ from support.world import COURSE, Failed, free_port
 from shop import set_up_shop  # support.world adds it to sys.path
 
 BUYERS = """
-with made as (insert into accounts.users (id, email, locale, created_by)
+with new_users as (insert into accounts.users (id, email, locale, created_by)
   select md5('user' || n)::uuid, 'buyer.' || n || '@example.org', 'en', 'sign-in/google' from generate_series(0, {count} - 1) n)
 insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, expires_at)
 select md5('session' || n)::uuid, sha256(encode(sha256(('token' || n)::bytea), 'hex')::bytea), md5('user' || n)::uuid, 'google',
@@ -117,16 +117,16 @@ class ConcurrentBuyers:
     def each(buyers, act, at_once):
         """Awaits act(buyer) for all buyers, `at_once` at a time. Returns the results in the buyers' order."""
 
-        async def all_of_them():
-            room = asyncio.Semaphore(at_once)
+        async def run_all():
+            slots = asyncio.Semaphore(at_once)
 
-            async def one(buyer):
-                async with room:
+            async def run_one(buyer):
+                async with slots:
                     return await act(buyer)
 
-            return await asyncio.gather(*map(one, buyers))
+            return await asyncio.gather(*map(run_one, buyers))
 
-        return asyncio.run(all_of_them())
+        return asyncio.run(run_all())
 
     def deadlocks(self):
         """The deadlocks that PostgreSQL detected in this database. It reports a session's counts when the session

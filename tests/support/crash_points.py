@@ -25,30 +25,30 @@ def crash_library():
 
 
 class CrashRun:
-    """One system in which daemons are killed, point after point."""
+    """One system in which daemons are killed, point after point. `when` is "before" or "after" the socket call."""
 
     def __init__(self, when, name=""):
         self.when = when
         self.cancelled = False
         self.world = World(f"crash_{when}{name}")
-        self.passed = 0  # lessons, or whatever the work is
+        self.operation_count = 0  # the operations started so far: passed lessons, or the work of a subclass
 
     def run(self, shares):
         """`shares` are (daemon, first, stride): every stride-th point from `first`. Returns how many each daemon
         had."""
         with self.world as world:
             world.start_all()
-            lessons = [l for l, steps in world.connect_course() if steps > 0][:40]
+            lessons = [lesson for lesson, steps in world.connect_course() if steps > 0][:40]
             world.attach_videos(lessons)
             students = world.enrol(40)
-            self.work = iter([(s, lesson) for lesson in lessons for s, _ in students])
+            self.work = iter([(student, lesson) for lesson in lessons for student, _ in students])
             tried = [self.points(*share) for share in shares]
-            world.assert_settled(expected=self.passed, subscriptions=self.passed, limit=180)
+            world.assert_settled(expected=self.operation_count, subscriptions=self.operation_count, limit=180)
         return tried
 
     def points(self, daemon, first, stride):
-        """Nothing of the work may be left open before the next point: a call in flight takes 12 s to be repeated, a
-        dead leader's lease 10 s to run out."""
+        """Kills the daemon at each point, and returns their number. All earlier work must finish before the next one:
+        a call in flight is retried after 12 s, and a dead leader's lease expires after 10 s."""
         world = self.world
         world.stop(daemon)
         for tried in itertools.count():
@@ -56,12 +56,14 @@ class CrashRun:
             at = first + tried * stride
             process, arm = self.start(daemon, at)
             if tried:
-                eventually(300, f"{daemon}, point {at - stride} {self.when}: all {self.passed} are done", self.settled)
+                eventually(
+                    300, f"{daemon}, point {at - stride} {self.when}: all {self.operation_count} are done", self.settled
+                )
             if daemon == "stepik-sync":  # else the calls of waiting for the lease would be counted
                 eventually(30, "it leads", lambda: world.metric(daemon, "coursegate_stepik_leader") == 1)
             arm.touch()
             self.start_operation()
-            self.passed += 1
+            self.operation_count += 1
             if self.finishes_without_crash(daemon, process):
                 break
             if process.returncode != -signal.SIGKILL:
@@ -75,7 +77,7 @@ class CrashRun:
         self.world.pass_lesson(*next(self.work))
 
     def start(self, daemon, at):
-        """With the shim, which counts from the moment when the file is there."""
+        """Starts the daemon with tests/crashpoint.c. Returns the process, and the file that starts the count."""
         arm = self.world.log_dir / "armed"
         arm.unlink(missing_ok=True)
         self.world.start(
@@ -99,24 +101,25 @@ class CrashRun:
         raise Failed(f"neither died nor done within 300 s; its log ends:\n{self.world.log_tail(daemon)}")
 
     def settled(self):
+        """Whether all work so far is complete. A subclass overrides this together with start_operation()."""
         world = self.world
         return (
-            world.grants() == self.passed
+            world.grants() == self.operation_count
             and world.outboxes_empty()
             and world.sql("select count(*) from accounts.v_event_log where event->>'type' = 'grant_issued'")[0][0]
-            == self.passed
+            == self.operation_count
         )
 
 
 def run_crash_points(when, *shares, run=CrashRun):
-    """Each of `shares` is a daemon, its first point, and one in how many. They are spread over six worlds side by
-    side: half of the time is waiting. Returns how many points there were."""
+    """Each of `shares` is (daemon, first point, stride). Six worlds share the points and run in
+    parallel, because half of the time is waiting. Returns how many points there were."""
     started_at, worlds = time.monotonic(), 6
 
     runs = [run(when, f"_{n}") for n in range(worlds)]
 
-    def part(n):
-        return runs[n].run([(daemon, first + stride * n, stride * worlds) for daemon, first, stride in shares])
+    def part(index):
+        return runs[index].run([(daemon, first + stride * index, stride * worlds) for daemon, first, stride in shares])
 
     with concurrent.futures.ThreadPoolExecutor(worlds) as pool:
         try:

@@ -50,8 +50,8 @@ def expect(condition, sentence):
         sys.exit(sentence)
 
 
-def run(*command, check=True, **how):
-    done = subprocess.run(command, capture_output=True, text=True, stdin=subprocess.DEVNULL, **how)
+def run(*command, check=True, **options):
+    done = subprocess.run(command, capture_output=True, text=True, stdin=subprocess.DEVNULL, **options)
     expect(
         not check or done.returncode == 0, f"{' '.join(command)}: exit {done.returncode}\n{done.stdout}{done.stderr}"
     )
@@ -221,10 +221,10 @@ with collect_leaked_secrets() as caught:
     wait_until_ready()
     run("systemctl", "restart", *(f"coursegate@{daemon}.service" for daemon in DAEMONS))
     wait_until_ready()
-    run("coursegate-ctl", "doctor", check=False)  # it misses backups here
+    run("coursegate-ctl", "doctor", check=False)  # it fails, because no backups are configured
     run(
         "systemctl", "start", "coursegate-backup.service", check=False
-    )  # starts with all settings, and ends for the same reason
+    )  # starts with all settings, and fails for the same reason
 expect(not caught, f"the user of {COMPROMISED_DAEMON} caught {sorted(caught)}")
 expect(all(pid_of(daemon) != pid for daemon, pid in before.items()), "not all daemons were restarted")
 check_processes()

@@ -19,6 +19,7 @@ from visitor import Visitor
 
 SITE, TOKEN, EDGES, RTMP, *FFMPEG = sys.argv[1:]
 EDGES = EDGES.split(",")
+TS_SYNC_BYTE = b"G"  # begins every MPEG-TS packet
 SECONDS = 900  # at most: the end of the stream cuts the encoder off
 ssl._create_default_https_context = ssl._create_unverified_context  # the proxies' certificates are self-signed
 
@@ -44,10 +45,10 @@ def api(method, path, body=None):
     return json.loads(response)
 
 
-def eventually(what, probe):
+def eventually(expectation, probe):
     deadline = time.monotonic() + 120
     while not (found := probe()):
-        assert time.monotonic() < deadline, f"never came true: {what}"
+        assert time.monotonic() < deadline, f"never came true: {expectation}"
         select.select([], [], [], 0.3)
     return found
 
@@ -75,7 +76,7 @@ def check_playback(edge, path):
         assert status == 200, f"{edge}: the playlist is a {status}"
         newest = re.findall(r"\d+\.ts", playlist.decode())[-1]
         status, segment = http_request(f"{edge}{path}{newest}")
-        assert status == 200 and segment[:1] == b"G", f"{edge}: a segment is a {status}"
+        assert status == 200 and segment[:1] == TS_SYNC_BYTE, f"{edge}: a segment is a {status}"
         loaded.add(newest)
         return len(loaded) >= 3
 
@@ -142,8 +143,8 @@ with subprocess.Popen(
     try:
         eventually("the preview has begun", lambda: api("GET", f"/v1/streams/{show}")["state"] == "rehearsal")
         api("POST", f"/v1/streams/{show}/start", {})
-        for one in EDGES:  # each edge may see Ann at another address, so each gets a token of its own
-            check_playback(one, path_with_token())
+        for edge_url in EDGES:  # each edge may see Ann at another address, so each gets a token of its own
+            check_playback(edge_url, path_with_token())
     finally:
         api("POST", f"/v1/streams/{show}/end", {})
 

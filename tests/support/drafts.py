@@ -188,8 +188,8 @@ def accept_draft(world, post, draft, expect=(200,)):
 
 
 def draft_and_approve(school, show, channel_id, response, is_stubborn):
-    """The model gives `answer`, and then the same again or a good text. A careless author takes whatever is ready, and confirms all marks.
-    Returns "at once", "corrected" or the failure."""
+    """The model gives `response`, and then a good text, or the same again if it `is_stubborn`. A careless author takes
+    whatever is ready, and confirms all warnings. Returns "at once", "corrected" or the failure."""
     world = school.world
     post = add_post(school, [channel_id], show, approve=False, ad_label="я" * 200)
     draft = wait_for_draft(

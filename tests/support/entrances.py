@@ -1,4 +1,4 @@
-"""A school with every entrance: a site, a bot, a Mini App, a mail server, a shop, guest links and an event."""
+"""A school with every way in: a site, a bot, a Mini App, a mail server, a shop, guest links and an event."""
 import contextlib
 import email
 import email.policy
@@ -28,6 +28,8 @@ def start_with_telegram(world, **gateway_settings):
 
 
 class Mailbox:
+    """An SMTP handler. `codes` has the last verification code or password link of each recipient."""
+
     def __init__(self):
         self.codes = {}
 

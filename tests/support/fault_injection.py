@@ -4,6 +4,7 @@ integration/test_game_day.py covers other failures.
 There is one function per kind of disruption, and each run ends with the same invariants (World.assert_settled).
 The seed is printed, and FAULT_SEED repeats a run: it determines the kills and the failing calls.
 """
+import math
 import os
 import random
 import threading
@@ -11,8 +12,8 @@ import time
 
 from support.world import DAEMONS, Failed, World, eventually, wait
 
-# All upstream faults. Those in the first list share a fixed fraction of all calls.
-SHARED = {
+# Together these hit a fixed share of all calls.
+TRANSIENT_FAULTS = {
     "stepik": [
         "status_429",
         "status_500",
@@ -37,39 +38,39 @@ SHARED = {
         "empty_body",
     ],
 }
-# These report invalid keys or a course problem, and pause the whole course for a while.
-COUNTED = {
+# These report invalid keys or a course problem, and pause the whole course for a while. So each hits only twice.
+PAUSING_FAULTS = {
     "stepik": ["status_401", "status_403", "status_404"],
     "boomstream": ["status_401", "status_403", "status_404"],
 }
-SILENCE = 3000  # milliseconds; outlasts boomstream-grant's deadline of 2 s in these tests
+SILENCE_MS = 3000  # outlasts boomstream-grant's deadline of 2 s in these tests
 
 
 def inject_faults(world, share, seed, all_kinds):
-    """`all_kinds`: each kind hits soon, once at least; chance alone leaves one out now and then."""
+    """`all_kinds`: each kind hits at least once. Chance alone would sometimes leave one out."""
     world.control("DELETE", "/counters")
-    for target in SHARED:
+    for target in TRANSIENT_FAULTS:
         world.control(
             "POST", "/faults", {"target": target, "kind": "latency", "share": 0.05, "millis": 300, "seed": seed}
         )
-        for kind in COUNTED[target]:
+        for kind in PAUSING_FAULTS[target]:
             world.control("POST", "/faults", {"target": target, "kind": kind, "share": 0.1, "count": 2})
-        for kind in SHARED[target]:
+        for kind in TRANSIENT_FAULTS[target]:
             if all_kinds:
                 world.control(
-                    "POST", "/faults", {"target": target, "kind": kind, "share": 0.1, "count": 1, "millis": SILENCE}
+                    "POST", "/faults", {"target": target, "kind": kind, "share": 0.1, "count": 1, "millis": SILENCE_MS}
                 )
             world.control(
                 "POST",
                 "/faults",
-                {"target": target, "kind": kind, "share": share / len(SHARED[target]), "millis": SILENCE},
+                {"target": target, "kind": kind, "share": share / len(TRANSIENT_FAULTS[target]), "millis": SILENCE_MS},
             )
 
 
 def injected_fault_report(world, share, all_kinds):
     """Returns a summary of the injected failures, and the requested faults that have not occurred yet."""
     parts, missing = [], []
-    for target in SHARED:
+    for target in TRANSIENT_FAULTS:
         rows = [c for c in world.control("GET", "/counters")["calls"] if c["target"] == target]
         calls = sum(c["calls"] for c in rows)
         hits = {}
@@ -80,7 +81,7 @@ def injected_fault_report(world, share, all_kinds):
         parts.append(f"{sum(hits.values())} of {calls} calls to {target} failed on purpose")
         if part < share / 2:
             missing.append(f"{parts[-1]}: too few for a share of {share}")
-        missed = [k for k in SHARED[target] + COUNTED[target] if k not in hits]
+        missed = [k for k in TRANSIENT_FAULTS[target] + PAUSING_FAULTS[target] if k not in hits]
         if all_kinds and missed:
             missing.append(f"{target} never failed with {', '.join(missed)}")
     return ", ".join(parts), "; ".join(missing)
@@ -99,11 +100,11 @@ def wait_for_injected_faults(world, share, all_kinds, limit):
 
 def prepare(world, passes):
     """Students, accounts, videos; returns the (student, lesson) pairs to be passed."""
-    lessons = [l for l, steps in world.connect_course() if steps > 0]
+    lessons = [lesson for lesson, steps in world.connect_course() if steps > 0]
     per_student = 10
-    students = world.enrol(-(-passes // per_student))
+    students = world.enrol(math.ceil(passes / per_student))
     world.attach_videos(lessons[:per_student])
-    pairs = [(s, lesson) for lesson in lessons[:per_student] for s, _ in students][:passes]
+    pairs = [(student, lesson) for lesson in lessons[:per_student] for student, _ in students][:passes]
     return pairs
 
 
@@ -124,10 +125,10 @@ def start_passing_lessons(world, pairs, seconds):
 
 
 def run_with_faults(
-    name, passes, seconds, bad_days, share=0.2, instances=(), limit=240, under_fire=0.9, all_kinds=False
+    name, passes, seconds, disrupt, share=0.2, instances=(), limit=240, confirmed_share=0.9, all_kinds=False
 ):
-    """Upstream services fail from the first pass until `under_fire` of the grants are confirmed and enough calls
-    were hit (of a dozen calls chance may spare each)."""
+    """Upstream services fail from the first pass until `confirmed_share` of the grants are confirmed and enough calls
+    were hit. Meanwhile disrupt(world, rng, thread) runs. `instances` are further (daemon, instance name) to start."""
     seed = int(os.environ.get("FAULT_SEED", time.time_ns() % 1_000_000))
     rng = random.Random(seed)
     print(f"{name}: {passes} passes over {seconds} s, seed {seed}", flush=True)
@@ -139,13 +140,13 @@ def run_with_faults(
         if share:
             inject_faults(world, share, seed, all_kinds)
         thread = start_passing_lessons(world, pairs, seconds)
-        summary = bad_days(world, rng, thread)
+        summary = disrupt(world, rng, thread)
         thread.join()
         if share:
             eventually(
                 limit,
-                f"{under_fire:.0%} of the grants confirmed while the other side fails",
-                lambda: world.grants() >= passes * under_fire,
+                f"{confirmed_share:.0%} of the grants confirmed while the providers fail",
+                lambda: world.grants() >= passes * confirmed_share,
                 every=0.2,
             )
             summary = f"{summary or ''}, {wait_for_injected_faults(world, share, all_kinds, limit)}"
@@ -189,7 +190,7 @@ def assert_work_was_shared(world, instances):
 def random_kills(count):
     """SIGKILL to a random daemon at random moments, `count` times in all; every daemon at least once."""
 
-    def bad_days(world, rng, thread):
+    def disrupt(world, rng, thread):
         victims = list(DAEMONS) + [rng.choice(DAEMONS) for _ in range(count - len(DAEMONS))]
         rng.shuffle(victims)
         for victim in victims:
@@ -197,7 +198,7 @@ def random_kills(count):
             world.kill_and_restart(victim)
         return ""
 
-    return bad_days
+    return disrupt
 
 
 def no_disruption(world, rng, thread):

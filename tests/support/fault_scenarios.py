@@ -22,53 +22,53 @@ class FaultyProxy:
     """A TCP proxy that can cut its connections or silently drop data."""
 
     def __init__(self, url):
-        self.there = urllib.parse.urlsplit(url)
+        self.upstream = urllib.parse.urlsplit(url)
         self.is_cut = self.is_silent = False
         self.open = []
-        self.writes = 0  # of clients
+        self.writes = 0  # the chunks that clients have sent
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.url = urllib.parse.urlunsplit(
-            self.there._replace(
-                netloc=self.there.netloc.replace(f":{self.there.port}", f":{self.listener.getsockname()[1]}")
+            self.upstream._replace(
+                netloc=self.upstream.netloc.replace(f":{self.upstream.port}", f":{self.listener.getsockname()[1]}")
             )
         )
         threading.Thread(target=self.serve, daemon=True).start()
 
     def serve(self):
         while True:
-            here, _ = self.listener.accept()
+            client, _ = self.listener.accept()
             try:
-                there = None if self.is_cut else socket.create_connection((self.there.hostname, self.there.port))
+                server = None if self.is_cut else socket.create_connection((self.upstream.hostname, self.upstream.port))
             except OSError:  # the server is down, too
-                there = None
-            if not there:
-                here.close()
+                server = None
+            if not server:
+                client.close()
                 continue
-            self.open += [here, there]
-            threading.Thread(target=self.forward, args=(here, there), daemon=True).start()
+            self.open += [client, server]
+            threading.Thread(target=self.forward, args=(client, server), daemon=True).start()
 
-    def forward(self, here, there):
+    def forward(self, client, server):
         with contextlib.suppress(OSError, ValueError):
             while True:
-                for end in select.select([here, there], [], [])[0]:
+                for end in select.select([client, server], [], [])[0]:
                     while self.is_silent:
                         wait(0.1)
                     data = end.recv(65536)
                     if not data:
                         raise OSError
-                    self.writes += end is here
-                    (there if end is here else here).sendall(data)
-        here.close()
-        there.close()
+                    self.writes += end is client
+                    (server if end is client else client).sendall(data)
+        client.close()
+        server.close()
 
-    def cut(self, yes):
-        self.is_cut = yes
-        for end in self.open if yes else []:
+    def cut(self, is_on):
+        self.is_cut = is_on
+        for end in self.open if is_on else []:
             with contextlib.suppress(OSError):
                 end.shutdown(socket.SHUT_RDWR)
 
-    def silence(self, yes):
-        self.is_silent = yes
+    def silence(self, is_on):
+        self.is_silent = is_on
 
 
 class SimulatedHost:
@@ -90,7 +90,8 @@ class SimulatedHost:
 
 
 class System:
-    """The `at` object of game_day.py. Students pass a lesson each `pace` seconds, as long as there are any."""
+    """The `system` object of game_day.py. `lines` has the FaultyProxy of the "database" and of the "broker", and `ask`
+    queries Prometheus. Every `pace` seconds, the next of the (student, lesson) `pairs` is passed."""
 
     eventually = staticmethod(eventually)
 
@@ -139,12 +140,15 @@ class System:
         assert not self.students.is_alive(), "the students have not stopped"
 
     # ---- alerts
-    def is_alert_firing(self, one):
-        if not one.is_alert:
-            return one.page.lower() in (findings := self.doctor()) and one.about in findings[one.page.lower()]
+    def is_alert_firing(self, scenario):
+        if not scenario.is_alert:
+            return (
+                scenario.page.lower() in (findings := self.doctor())
+                and scenario.about in findings[scenario.page.lower()]
+            )
         return any(
-            one.about in " ".join(found["metric"].values())
-            for found in self.ask("query", query=f'ALERTS{{alertname="{one.page}"}}')["result"]
+            scenario.about in " ".join(found["metric"].values())
+            for found in self.ask("query", query=f'ALERTS{{alertname="{scenario.page}"}}')["result"]
         )
 
     def doctor(self):
@@ -153,7 +157,7 @@ class System:
         out = {}
         for found in output["findings"]:
             out.setdefault(found["runbook"].split("#")[1], []).append(found["message"])
-        return {page: "; ".join(what) for page, what in out.items()}
+        return {page: "; ".join(messages) for page, messages in out.items()}
 
     # ---- fault injection
     def signal(self, name, number):
@@ -249,10 +253,10 @@ def record_backups(world, age):
     )
 
 
-def unbind_queue(at):
-    at.signal("keep-queues", signal.SIGSTOP)
+def unbind_queue(system):
+    system.signal("keep-queues", signal.SIGSTOP)
     eval_on_passes_queue(
-        at,
+        system,
         '[rabbit_binding:remove(B, <<"game day">>) || B <- rabbit_binding:list_for_destination(amqqueue:get_name(Q))]',
     )
 
@@ -261,12 +265,12 @@ def do_nothing(_):
     pass
 
 
-def clear_faults(at):
-    at.clear_faults()
+def clear_faults(system):
+    system.clear_faults()
 
 
-def release_connections(at):
-    at.release_connections()
+def release_connections(system):
+    system.release_connections()
 
 
 def kill_scenario(daemon):
@@ -275,8 +279,8 @@ def kill_scenario(daemon):
         "DaemonDown",
         daemon,
         20,
-        lambda at: at.kill(daemon),
-        lambda at: at.start(daemon),
+        lambda system: system.kill(daemon),
+        lambda system: system.start(daemon),
     )
 
 
@@ -287,48 +291,48 @@ FAULT_SCENARIOS = [
         "CanaryBroken",
         "web-gateway",
         60,
-        lambda at: at.kill("web-gateway"),
-        lambda at: at.start("web-gateway"),
+        lambda system: system.kill("web-gateway"),
+        lambda system: system.start("web-gateway"),
     ),
     FaultScenario(
         "web-gateway hangs",
         "SiteDown",
         "",
         20,
-        lambda at: at.signal("web-gateway", signal.SIGSTOP),
-        lambda at: at.signal("web-gateway", signal.SIGCONT),
+        lambda system: system.signal("web-gateway", signal.SIGSTOP),
+        lambda system: system.signal("web-gateway", signal.SIGCONT),
     ),
     FaultScenario(
         "stepik-sync hangs",
         "CanaryBroken",
         "stepik-sync",
         60,
-        lambda at: at.signal("stepik-sync", signal.SIGSTOP),
-        lambda at: at.signal("stepik-sync", signal.SIGCONT),
+        lambda system: system.signal("stepik-sync", signal.SIGSTOP),
+        lambda system: system.signal("stepik-sync", signal.SIGCONT),
     ),
     FaultScenario(
         "RabbitMQ is killed",
         "CanaryBroken",
         "broker",
         60,
-        lambda at: at.servers("kill-broker"),
-        lambda at: at.servers("start-broker"),
+        lambda system: system.servers("kill-broker"),
+        lambda system: system.servers("start-broker"),
     ),
     FaultScenario(
         "RabbitMQ's disk is full",
         "BrokerBlocked",
         "",
         20,
-        lambda at: at.eval_on_broker("rabbit_disk_monitor:set_disk_free_limit(1000000000000000)."),
-        lambda at: at.eval_on_broker("rabbit_disk_monitor:set_disk_free_limit(50000000)."),
+        lambda system: system.eval_on_broker("rabbit_disk_monitor:set_disk_free_limit(1000000000000000)."),
+        lambda system: system.eval_on_broker("rabbit_disk_monitor:set_disk_free_limit(50000000)."),
     ),
     FaultScenario(
         "PostgreSQL's disk is full",
         "DaemonNotReady",
         "",
         60,
-        lambda at: at.database_machine.put(disk_is_full=True),
-        lambda at: (at.database_machine.put(), at.servers("start-database")),
+        lambda system: system.database_machine.put(disk_is_full=True),
+        lambda system: (system.database_machine.put(), system.servers("start-database")),
     ),
     FaultScenario(
         "a queue loses its bindings while keep-queues hangs",
@@ -336,30 +340,30 @@ FAULT_SCENARIOS = [
         "boomstream-grant.passes",
         60,  # monitor reads healthy queues every 30 s (decision 52); confirming and alerting take up to 15 s more
         unbind_queue,
-        lambda at: at.signal("keep-queues", signal.SIGCONT),
+        lambda system: system.signal("keep-queues", signal.SIGCONT),
     ),
     FaultScenario(
         "the connection between boomstream-grant and PostgreSQL is cut",
         "CanaryBroken",
         "boomstream-grant",
         60,
-        lambda at: at.lines["database"].cut(True),
-        lambda at: at.lines["database"].cut(False),
+        lambda system: system.lines["database"].cut(True),
+        lambda system: system.lines["database"].cut(False),
     ),
     FaultScenario(
         "the connection between stepik-sync and RabbitMQ drops all data",
         "DaemonNotReady",
         "stepik-sync",
         90,
-        lambda at: at.lines["broker"].silence(True),
-        lambda at: at.lines["broker"].silence(False),
+        lambda system: system.lines["broker"].silence(True),
+        lambda system: system.lines["broker"].silence(False),
     ),
     FaultScenario(
         "Stepik takes half a minute for each response",
         "CanaryBroken",
         "stepik",
         60,
-        lambda at: at.fault("stepik", "latency", millis=30000),
+        lambda system: system.fault("stepik", "latency", millis=30000),
         clear_faults,
     ),
     FaultScenario(
@@ -367,7 +371,7 @@ FAULT_SCENARIOS = [
         "",
         "",
         0,
-        lambda at: at.world.control("POST", "/expire-tokens"),
+        lambda system: system.world.control("POST", "/expire-tokens"),
         do_nothing,
     ),
     FaultScenario(
@@ -375,7 +379,7 @@ FAULT_SCENARIOS = [
         "CourseKeys",
         "Stepik",
         60,
-        lambda at: at.fault("stepik", "status_401"),
+        lambda system: system.fault("stepik", "status_401"),
         clear_faults,
         is_alert=False,
     ),
@@ -384,7 +388,7 @@ FAULT_SCENARIOS = [
         "CourseKeys",
         "Boomstream",
         60,
-        lambda at: at.fault("boomstream", "status_401"),
+        lambda system: system.fault("boomstream", "status_401"),
         clear_faults,
         is_alert=False,
     ),
@@ -393,7 +397,7 @@ FAULT_SCENARIOS = [
         "BotLagging",
         "",
         180,
-        lambda at: at.fault("telegram", "status_429"),
+        lambda system: system.fault("telegram", "status_429"),
         clear_faults,
     ),
     FaultScenario(
@@ -401,7 +405,7 @@ FAULT_SCENARIOS = [
         "DatabaseConnectionsHigh",
         "",
         30,
-        lambda at: at.use_up_connections(),
+        lambda system: system.use_up_connections(),
         release_connections,
     ),
     FaultScenario(
@@ -409,7 +413,7 @@ FAULT_SCENARIOS = [
         "DatabaseLocked",
         "",
         20,
-        lambda at: at.connect().execute("lock table access.grants in access exclusive mode"),
+        lambda system: system.connect().execute("lock table access.grants in access exclusive mode"),
         release_connections,
     ),
     FaultScenario(
@@ -417,8 +421,8 @@ FAULT_SCENARIOS = [
         "ClockSkew",
         "",
         20,
-        lambda at: at.machine.put(seconds_ahead=HOUR),
-        lambda at: at.machine.put(),
+        lambda system: system.machine.put(seconds_ahead=HOUR),
+        lambda system: system.machine.put(),
         is_alert=False,
     ),
     FaultScenario(
@@ -426,11 +430,11 @@ FAULT_SCENARIOS = [
         "VersionsDiffer",
         "monitor",
         20,
-        lambda at: at.world.sql(
+        lambda system: system.world.sql(
             "drop view monitor.recent_videos; drop function monitor.events_between, monitor.daemon_liveness;"
             " delete from monitor.schema_migrations where name ~ '_queries'"
         ),
-        lambda at: at.ctl("migrate"),
+        lambda system: system.ctl("migrate"),
         is_alert=False,
     ),
     FaultScenario(
@@ -438,8 +442,8 @@ FAULT_SCENARIOS = [
         "TlsCertificateExpiring",
         "",
         20,
-        lambda at: at.serve_certificate(5),
-        lambda at: at.settings.update(APP_URL=at.world.gateway_url),
+        lambda system: system.serve_certificate(5),
+        lambda system: system.settings.update(APP_URL=system.world.gateway_url),
         is_alert=False,
     ),
     FaultScenario(
@@ -447,8 +451,8 @@ FAULT_SCENARIOS = [
         "BackupOld",
         "",
         20,
-        lambda at: record_backups(at.world, "2 days"),
-        lambda at: record_backups(at.world, "0"),
+        lambda system: record_backups(system.world, "2 days"),
+        lambda system: record_backups(system.world, "0"),
         is_alert=False,
     ),
     FaultScenario(
@@ -456,8 +460,8 @@ FAULT_SCENARIOS = [
         "WritesPaused",
         "",
         20,
-        lambda at: at.ctl("boomstream", "pause", "--reason", "a game day"),
-        lambda at: at.ctl("boomstream", "resume", "--reason", "it is over"),
+        lambda system: system.ctl("boomstream", "pause", "--reason", "a game day"),
+        lambda system: system.ctl("boomstream", "resume", "--reason", "it is over"),
         is_alert=False,
     ),
     # Last, because the canary pauses until the killed monitor's lease expires.

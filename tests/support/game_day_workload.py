@@ -55,8 +55,8 @@ class Workload:
             tg.members_of(self.school, self.club.chat) - self.staff,
         )
         return [
-            what
-            for what, is_done in (
+            description
+            for description, is_done in (
                 (f"{len(tickets)} tickets", sorted(tickets) == sorted(self.ticket_orders)),
                 (f"{posts} posts", posts == len(self.ticket_orders)),
                 (f"the members {members}", members == {self.phone.id}),

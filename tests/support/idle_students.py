@@ -41,7 +41,7 @@ def issue_encrypted_tokens(world, student):
 
 
 def connect_idle_students(world, students, model):
-    """`model` is a student who has signed in, has been read, and has solved nothing. Stop stepik-sync first."""
+    """Copies the rows of `model`, a student who has signed in and has solved nothing. Stop stepik-sync first."""
     tokens = [issue_encrypted_tokens(world, student) for student in students]
     world.sql(
         "insert into accounts.users (id, email, stepik_user_id, stepik_verified_at)"

@@ -13,9 +13,9 @@ STATUS = """{"status": "completed", "external_task_id": "their_task_77", "respon
 STATISTICS = "total_users, active_users, total_orders, paid_orders, total_revenue, total_posts, active_posts, completed_posts, packages_count, recent_orders"
 
 
-def expect(what, got, wanted):
-    if got != wanted:
-        raise Failed(f"the older worker, {what}: {got!r} instead of {wanted!r}")
+def expect(description, actual, expected):
+    if actual != expected:
+        raise Failed(f"the legacy worker, {description}: {actual!r} instead of {expected!r}")
 
 
 class LegacyWorker:
@@ -38,7 +38,7 @@ class LegacyWorker:
         expect(path, status, 200)
         return json.loads(text)
 
-    def is_refused(self, status, method, path, body=None):
+    def expect_refusal(self, status, method, path, body=None):
         got, text = self.ask(method, path, body)
         parsed = json.loads(text)
         expect(
@@ -70,14 +70,14 @@ def check_statistics(world, worker):
 def check_refusals(world, worker, task):
     put = f"/api/tasks/{task}/status"
     for key in ("cgk_wrong", None):
-        LegacyWorker(world, key).is_refused(401, "GET", "/api/tasks/pending")
-    LegacyWorker(world, "cgk_wrong").is_refused(401, "PUT", put, STATUS)
-    LegacyWorker(world, "cgk_wrong").is_refused(413, "PUT", put, STATUS + " " * 5000)  # before the body is read
-    worker.is_refused(400, "PUT", put, '{"status": ')
-    worker.is_refused(409, "PUT", put, '{"status": "failed"}')
-    worker.is_refused(413, "PUT", put, " " * 140_000)
-    worker.is_refused(404, "GET", "/api/tasks/nothing")
-    worker.is_refused(405, "DELETE", put)
+        LegacyWorker(world, key).expect_refusal(401, "GET", "/api/tasks/pending")
+    LegacyWorker(world, "cgk_wrong").expect_refusal(401, "PUT", put, STATUS)
+    LegacyWorker(world, "cgk_wrong").expect_refusal(413, "PUT", put, STATUS + " " * 5000)  # before the body is read
+    worker.expect_refusal(400, "PUT", put, '{"status": ')
+    worker.expect_refusal(409, "PUT", put, '{"status": "failed"}')
+    worker.expect_refusal(413, "PUT", put, " " * 140_000)
+    worker.expect_refusal(404, "GET", "/api/tasks/nothing")
+    worker.expect_refusal(405, "DELETE", put)
     status, text = worker.ask("POST", "/v1/tasks/lease", '{"unknown": 1}')
     expect("an unknown field below /v1", (status, json.loads(text)["error"]), (400, "unknown_field"))
 
@@ -121,7 +121,7 @@ def run_legacy_worker(world, author, product):
 
     world.stop("fulfilment")
     for path in ("/api/bot/status", "/health", "/api/tasks/pending"):
-        worker.is_refused(503, "GET", path)
+        worker.expect_refusal(503, "GET", path)
     responses = (worker.ask("GET", "/api/stats/admin") for _ in range(3000))
     expect(
         "the refusal at the key's limit",

@@ -35,23 +35,28 @@ def in_latin(word):
     return "".join(LATIN.get(letter, letter if letter.isascii() else "") for letter in word.lower())
 
 
-def make_person(chance, n):
+def make_person(rng, ordinal):
     """Returns the first name, the last name, the Telegram username and the email address."""
 
     def common(names):
-        return chance.choices(names, [1 / (rank + 4) for rank in range(len(names))])[0]
+        return rng.choices(names, [1 / (rank + 4) for rank in range(len(names))])[0]
 
-    is_woman = chance.random() < 0.5
+    is_woman = rng.random() < 0.5
     first = common(WOMEN if is_woman else MEN)
-    last = common(SURNAMES) if chance.random() < 0.4 else chance.choice(RARE_SURNAMES)
+    last = common(SURNAMES) if rng.random() < 0.4 else rng.choice(RARE_SURNAMES)
     if is_woman and last.endswith(("ов", "ев", "ёв", "ин")):
         last += "а"
-    if n % 50 == 0:
-        first, last = chance.choice(FOREIGNERS).split()
-    elif n % 5 == 0:
+    if ordinal % 50 == 0:
+        first, last = rng.choice(FOREIGNERS).split()
+    elif ordinal % 5 == 0:
         first, last = in_latin(first).title(), in_latin(last).title()
-    mailbox = chance.choice((f"{in_latin(first)}.{in_latin(last)}", in_latin(first)[0] + in_latin(last), "user"))
-    return first, last, f"{in_latin(first)}_{n}" if n % 3 == 0 else "", f"{mailbox}{n}@{common(DOMAINS)}"
+    mailbox = rng.choice((f"{in_latin(first)}.{in_latin(last)}", in_latin(first)[0] + in_latin(last), "user"))
+    return (
+        first,
+        last,
+        f"{in_latin(first)}_{ordinal}" if ordinal % 3 == 0 else "",
+        f"{mailbox}{ordinal}@{common(DOMAINS)}",
+    )
 
 
 class NamedStudents:
@@ -61,8 +66,8 @@ class NamedStudents:
         self.world = world
 
     def grow_to(self, count):
-        chance = random.Random(1)
-        columns = zip(*(make_person(chance, n) for n in range(count)))
+        rng = random.Random(1)
+        columns = zip(*(make_person(rng, ordinal) for ordinal in range(count)))
         self.world.sql(
             "insert into accounts.users (id, first_name, last_name, telegram_username, email, stepik_user_id, telegram_id)"
             " select gen_random_uuid(), first, last, telegram, email, %s + n - 1, 7000000000 + n"

@@ -99,7 +99,7 @@ class Media:
 
 
 class Encoder:
-    """ffmpeg that sends a small test video and a tone to `address` (server and key, as the author's page gives
+    """ffmpeg that sends a small test video and a tone to `url` (server and key, as the author's page gives
     them), until the `with` block ends. `source` is a lavfi graph instead of the video; `more` are further options
     of the output. A `speed` below 1 is an overloaded computer.
     """
@@ -166,4 +166,5 @@ class Encoder:
         self.process.send_signal(signal.SIGSTOP)
 
     def is_refused(self):
+        """Whether ffmpeg has exited, as it does when the origin rejects or drops it."""
         return self.process.poll() is not None

@@ -23,7 +23,7 @@ PORTS = {"rabbitmq": 15692, "postgres": 9187, "machine": 9100, "site": 9115}
 
 
 def enable_broker_metrics(servers, port):
-    """The plugin that every RabbitMQ has, switched on while it runs; off before, since it may have another port from the last time."""
+    """Enables the Prometheus plugin of a running RabbitMQ. Disables it first, as it may still have an earlier port."""
     plugins = servers / "rabbit" / "enabled_plugins"
     output = subprocess.run(
         [
@@ -88,7 +88,7 @@ def run_prometheus(servers, daemons, site, folder):
             raise Failed(f"Prometheus does not understand {query}: {response}")
         return response["data"]
 
-    def is_read():  # twice, so that there are rates
+    def is_read():  # Each target must have been scraped twice, or rate() has no value.
         seen = {
             one["metric"].get("daemon", one["metric"]["job"])
             for one in ask("query", query="sum_over_time(up[1m]) > 1")["result"]
@@ -146,7 +146,7 @@ def check_metrics_exist(*system):
         def has_all():  # some timers come every 15 seconds
             known = set(ask("label/__name__/values")) | ABSENT
             errors = [
-                f"{rule['alert']} goes by {name}, which nobody tells"
+                f"{rule['alert']} uses {name}, which nothing exports"
                 for rule in alerts
                 for name in NAMES.findall(rule["expr"])
                 if name not in known
@@ -157,10 +157,10 @@ def check_metrics_exist(*system):
                 raise OSError("; ".join(errors))
             return True
 
-        eventually(300, "all that alerts and dashboards go by", has_all, every=1)
+        eventually(300, "all metrics of the alerts and dashboards exist", has_all, every=1)
         firing = ask("query", query='ALERTS{alertstate="firing",alertname!="CanaryBroken"}')[
             "result"
-        ]  # it may not have begun yet
+        ]  # the canary may not have run yet
         if firing:
-            raise Failed(f"rings where all is well: {[one['metric'] for one in firing]}")
-    return f"{len(alerts)} alerts and {len(list(dashboard_expressions()))} lines of dashboards go by what daemons tell"
+            raise Failed(f"alerts fire in a healthy system: {[one['metric'] for one in firing]}")
+    return f"{len(alerts)} alerts and {len(list(dashboard_expressions()))} dashboard queries use only exported metrics"

@@ -27,7 +27,7 @@ METHOD_BUTTONS = {
     "email_in_chat": ("Get a code by email", "I already have an account"),
     "phone": ("Share my phone number", "I already have an account"),
 }
-WAYS_ON = ("Connect Stepik", "Sign in and accept", "Sign in to accept", "Buy for", "Watch", "All my videos")
+NEXT_STEPS = ("Connect Stepik", "Sign in and accept", "Sign in to accept", "Buy for", "Watch", "All my videos")
 
 
 @dataclasses.dataclass
@@ -50,16 +50,21 @@ class Page(html.parser.HTMLParser):
         self.feed(re.sub(r"(?s)^.*?<main|</main>.*", "<main", source))
 
     def handle_starttag(self, tag, attributes):
-        a = dict(attributes)
+        attribute = dict(attributes)
         if tag == "form":
-            self._form = (a.get("action"), {}, a.get("data-view"))
-        elif tag == "input" and self._form and "name" in a and (a.get("type") != "checkbox" or "checked" in a):
-            self._form[1][a["name"]] = a.get("value") or ""
+            self._form = (attribute.get("action"), {}, attribute.get("data-view"))
+        elif (
+            tag == "input"
+            and self._form
+            and "name" in attribute
+            and (attribute.get("type") != "checkbox" or "checked" in attribute)
+        ):
+            self._form[1][attribute["name"]] = attribute.get("value") or ""
         elif tag == "a" or (tag == "button" and self._form):
-            self._control = Control("", a.get("href", "")) if tag == "a" else Control("", *self._form)
+            self._control = Control("", attribute.get("href", "")) if tag == "a" else Control("", *self._form)
             self.controls.append(self._control)
-            if "name" in a:
-                self._form[1].setdefault(a["name"], a.get("value"))
+            if "name" in attribute:
+                self._form[1].setdefault(attribute["name"], attribute.get("value"))
 
     def handle_endtag(self, tag):
         if tag in ("a", "button"):
@@ -150,10 +155,17 @@ class Person:
         self._chat("send", text=text)
 
     def find(self, *labels):
-        return next((c for label in labels for c in self.controls if label in c.label), None)
+        return next((control for label in labels for control in self.controls if label in control.label), None)
 
     def form(self, action):
-        return next((c for c in self.controls if c.fields is not None and re.fullmatch(action, c.target or "")), None)
+        return next(
+            (
+                control
+                for control in self.controls
+                if control.fields is not None and re.fullmatch(action, control.target or "")
+            ),
+            None,
+        )
 
     def press(self, control, **typed):
         self.trail.append(f"{self.place} {self.path}: {control.label}")
@@ -225,7 +237,7 @@ class Person:
             self.email = self.stepik_email
         elif "with your usual method" in self.text:
             self.press(self.find("Send code"))
-        elif control := self.find(*CONFIRMATIONS, *METHOD_BUTTONS[self.method], *self._ways_on()):
+        elif control := self.find(*CONFIRMATIONS, *METHOD_BUTTONS[self.method], *self._next_steps()):
             self.press(control)
         elif "I will notify you when a video unlocks" in self.text:  # The link may precede the first grant.
             eventually(30, f"the bot has a video after {self.trail}", lambda: self.say("/start") or self.find("Watch"))
@@ -233,8 +245,8 @@ class Person:
             return False
         return True
 
-    def _ways_on(self):
-        return ("Sign in with Stepik", *WAYS_ON) if self.place == "chat" else WAYS_ON
+    def _next_steps(self):
+        return ("Sign in with Stepik", *NEXT_STEPS) if self.place == "chat" else NEXT_STEPS
 
     def go_until(self, has_arrived, limit=30):
         deadline, last_tap = time.monotonic() + limit, len(self.trail) + MAX_TAPS

@@ -63,7 +63,11 @@ class Phone:
         def look():
             for message in reversed(self.messages()):
                 text = message.get("text", message.get("caption", ""))
-                if message["message_id"] > after and not text.startswith(skip) and all(w in text for w in fragments):
+                if (
+                    message["message_id"] > after
+                    and not text.startswith(skip)
+                    and all(fragment in text for fragment in fragments)
+                ):
                     return message
             return None
 
@@ -83,32 +87,34 @@ class Phone:
             if kind in b
         ]
 
-    def button(self, message, begins):
-        """The value of the first button whose data, URL or URL path starts with `begins`."""
+    def button(self, message, prefix):
+        """The value of the first button whose data, URL or URL path starts with `prefix`."""
         for _, _, value in self.buttons(message):
-            if value.startswith(begins) or urllib.parse.urlsplit(value).path.startswith(begins):
+            if value.startswith(prefix) or urllib.parse.urlsplit(value).path.startswith(prefix):
                 return value
-        raise Failed(f"no button {begins} below “{message.get('text')}”: {self.buttons(message)}")
+        raise Failed(f"no button {prefix} below “{message.get('text')}”: {self.buttons(message)}")
 
-    def last_with_button(self, begins):
+    def last_with_button(self, prefix):
         """The last message with such a button, or None."""
         return next(
-            (m for m in reversed(self.messages()) if any(value.startswith(begins) for _, _, value in self.buttons(m))),
+            (m for m in reversed(self.messages()) if any(value.startswith(prefix) for _, _, value in self.buttons(m))),
             None,
         )
 
-    def press(self, message, begins):
+    def press(self, message, prefix):
         """Presses that button."""
-        data = self.button(message, begins)
+        data = self.button(message, prefix)
         self.world.control("POST", "/telegram/press", {"user": self.id, "message": message["message_id"], "data": data})
         return data
 
     def wait_for_edit(self, message, *fragments, limit=60):
-        """The same message, once it says `words`."""
+        """The same message, once it was edited and holds all `fragments`."""
 
         def look():
-            now = next(m for m in self.messages() if m["message_id"] == message["message_id"])
-            return now if now != message and all(w in now["text"] for w in fragments) else None
+            current = next(m for m in self.messages() if m["message_id"] == message["message_id"])
+            return (
+                current if current != message and all(fragment in current["text"] for fragment in fragments) else None
+            )
 
         return eventually(limit, f"the message changes to {fragments}", look)
 

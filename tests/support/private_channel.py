@@ -17,10 +17,10 @@ def sell_channel(school, channel_id, title):
 
 
 class PrivateChannel:
-    def __init__(self, school, title="Club", **how):
-        """`how` is for connect_channel()."""
+    def __init__(self, school, title="Club", **options):
+        """`options` is for connect_channel()."""
         self.school, self.world = school, school.world
-        self.chat, self.id = tg.connect_channel(school, title=title, **how)
+        self.chat, self.id = tg.connect_channel(school, title=title, **options)
         self.product = sell_channel(school, self.id, title)
         self.page = f"/admin/channels/{self.id}/members"
 

@@ -14,13 +14,13 @@ from visitor import Refused
 CONNECTION_ERRORS = (OSError, http.client.HTTPException)  # a daemon was just killed; the caller retries
 
 
-def retry_until_response(what):
+def retry_until_response(request):
     """Retries while the site is down, as a user would."""
     for _ in range(1200):
         try:
-            return what()
-        except CONNECTION_ERRORS as why:
-            last = why
+            return request()
+        except CONNECTION_ERRORS as error:
+            last = error
             wait(0.1)
     raise Failed(f"the site was away for two minutes: {last}")
 
@@ -83,15 +83,15 @@ class PurchaseScenario:
         self.orders[order] = (buyer, int(price))
         return order
 
-    def settle_payments(self, refuses=0.0):
+    def settle_payments(self, declined_share=0.0):
         """Pays all pending payments, except a share that is declined. Declined buyers pay again."""
-        for p in self.world.control("GET", "/payments")["payments"]:
-            if p["status"] in ("pending", "open"):
-                how = "refuse" if self.rng.random() < refuses else "pay"
+        for payment in self.world.control("GET", "/payments")["payments"]:
+            if payment["status"] in ("pending", "open"):
+                action = "refuse" if self.rng.random() < declined_share else "pay"
                 self.world.control(
                     "POST",
-                    f"/payments/{p['payment']}/{how}",
-                    {"reason": "expired"} if (how, p["provider"]) == ("refuse", "stripe") else {},
+                    f"/payments/{payment['payment']}/{action}",
+                    {"reason": "expired"} if (action, payment["provider"]) == ("refuse", "stripe") else {},
                 )
         for (order,) in self.world.sql(
             """select order_id::text from billing.orders o where state = 'open' and not exists (
@@ -113,20 +113,22 @@ class PurchaseScenario:
             self.settle_payments()
             wait(0.05)
 
-    def refund(self, order, kopecks, there=0):
-        """Refunds `there` kopecks in the provider's dashboard, and the rest through Coursegate."""
-        if kopecks > there:
-            self.refund_through_api(order, kopecks - there)
-        if there:
+    def refund(self, order, kopecks, at_provider=0):
+        """Refunds `at_provider` kopecks in the provider's dashboard, and the rest through Coursegate."""
+        if kopecks > at_provider:
+            self.refund_through_api(order, kopecks - at_provider)
+        if at_provider:
             (payment,) = self.world.sql(
                 "select provider_object_id from billing.payments where order_id = %s and state = 'succeeded'", order
             )[0]
-            self.world.control("POST", f"/payments/{payment}/refund", {"amount": f"{there // 100}.{there % 100:02}"})
+            self.world.control(
+                "POST", f"/payments/{payment}/refund", {"amount": f"{at_provider // 100}.{at_provider % 100:02}"}
+            )
         self.returned[order] = kopecks
 
     def refund_through_api(self, order, kopecks):
         """The idempotency key ensures a single refund despite retries."""
-        once = str(uuid.uuid4())
+        idempotency_key = str(uuid.uuid4())
         payload = {
             "amount": f"{kopecks // 100}.{kopecks % 100:02}",
             "revokes_access": kopecks == self.orders[order][1],
@@ -135,7 +137,12 @@ class PurchaseScenario:
 
         def ask():
             status, response = call(
-                self.world.gateway_url, "POST", f"/v1/orders/{order}/refund", payload, TOKEN, once=once
+                self.world.gateway_url,
+                "POST",
+                f"/v1/orders/{order}/refund",
+                payload,
+                TOKEN,
+                idempotency_key=idempotency_key,
             )
             if status >= 500:
                 raise ConnectionError(f"{status} {response}")
@@ -148,10 +155,10 @@ class PurchaseScenario:
         return self.world.sql("select count(*) from billing.orders where state = 'open'")[0][0] == 0
 
     def all_refunded(self):
-        in_progress, back = self.world.sql(
+        in_progress, refunded = self.world.sql(
             "select count(*) filter (where state <> 'returned'), coalesce(sum(amount), 0)::bigint from billing.refunds"
         )[0]
-        return in_progress == 0 and back >= sum(list(self.returned.values()))
+        return in_progress == 0 and refunded >= sum(list(self.returned.values()))
 
     def reconcile(self):
         """Runs the nightly reconciliation, which finds refunds whose webhooks were lost."""
@@ -163,8 +170,9 @@ class PurchaseScenario:
         eventually(limit, "no payment is pending", lambda: self.all_paid() and self.all_refunded())
         eventually(limit, "an empty outbox", lambda: world.sql("select count(*) from billing.outbox")[0][0] == 0)
         theirs = {
-            (p["paid_at"] and p.get("payment_intent")) or p["payment"]: p
-            for p in world.control("GET", "/payments")["payments"]
+            (their_payment["paid_at"] and their_payment.get("payment_intent"))
+            or their_payment["payment"]: their_payment
+            for their_payment in world.control("GET", "/payments")["payments"]
         }
         ours = {
             provider_object_id: (order, state, amount, returned)
@@ -177,26 +185,28 @@ class PurchaseScenario:
         if theirs.keys() != ours.keys():
             raise Failed(f"payments that only one side knows: {list(theirs.keys() ^ ours.keys())[:3]}")
         for payment, (order, state, amount, returned) in ours.items():
-            p = theirs[payment]
-            text = (
-                "succeeded" if p["paid_at"] else "cancelled",
-                round(float(p["amount"]) * 100),
-                round(float(p["returned"]) * 100),
+            their_payment = theirs[payment]
+            at_provider = (
+                "succeeded" if their_payment["paid_at"] else "cancelled",
+                round(float(their_payment["amount"]) * 100),
+                round(float(their_payment["returned"]) * 100),
             )
-            if text != (state, amount, returned):
+            if at_provider != (state, amount, returned):
                 raise Failed(
-                    f"payment {payment} of order {order}: {p['provider']} says {text}, we {(state, amount, returned)}"
+                    f"payment {payment} of order {order}: {their_payment['provider']} says {at_provider}, we {(state, amount, returned)}"
                 )
         paid = [order for order, state, _, _ in ours.values() if state == "succeeded"]
         if sorted(paid) != sorted(self.orders):
             raise Failed(f"{len(paid)} payments for {len(set(paid))} orders, {len(self.orders)} were placed")
-        back = dict(
+        refunded = dict(
             world.sql(
                 "select order_id::text, sum(r.amount)::bigint from billing.refunds r join billing.payments using (payment_id) group by 1"
             )
         )
-        if back != self.returned:
-            raise Failed(f"refunds that differ from what was decided: {list(back.items() ^ self.returned.items())[:3]}")
+        if refunded != self.returned:
+            raise Failed(
+                f"refunds that differ from what was decided: {list(refunded.items() ^ self.returned.items())[:3]}"
+            )
         opened = {order for order, in world.sql("select order_id::text from billing.entitlements")} - set(free)
         kept = {order for order, (_, price) in self.orders.items() if self.returned.get(order) != price}
         if opened != kept:
@@ -219,7 +229,7 @@ class PurchaseScenario:
         world.assert_no_crashes()
 
 
-def run_in_parallel(count, what, of):
-    """what(one) for each of `of`, `count` at a time; the first failure is raised."""
-    with concurrent.futures.ThreadPoolExecutor(count) as pool:
-        list(pool.map(what, of))
+def run_in_parallel(workers, function, items):
+    """Calls function(item) for all `items`, `workers` at a time; the first failure is raised."""
+    with concurrent.futures.ThreadPoolExecutor(workers) as pool:
+        list(pool.map(function, items))

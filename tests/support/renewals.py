@@ -165,101 +165,106 @@ class RenewalShop:
     def visit(self, email):
         return retry_until_response(lambda: self.world.visitor(email))
 
-    def order(self, who, product=None, price=None, **fields):
+    def order(self, subscriber, product=None, price=None, **fields):
         """Submits the product's form, and returns the order's ID."""
-        currency, regular = PRICES[who.provider]
-        path, payment_method = f"/shop/{product or self.product}", f"{who.provider} {currency} {price or regular}"
+        currency, regular = PRICES[subscriber.provider]
+        path, payment_method = (
+            f"/shop/{product or self.product}",
+            f"{subscriber.provider} {currency} {price or regular}",
+        )
         return re.search(
             r"/purchases/([0-9a-f-]{36})",
-            self.visit(who.email).send(path, f"{path}/order", payment_method=payment_method, **fields),
+            self.visit(subscriber.email).send(path, f"{path}/order", payment_method=payment_method, **fields),
         )[1]
 
-    def pay(self, who, order):
+    def pay(self, subscriber, order):
         """Pays on the provider's page, without waiting for the result."""
         waiting = "select provider_object_id, pay_url from billing.payments where order_id = %s and state = 'open' and pay_url <> ''"
         payment, url = eventually(120, "the payment page is ready", lambda: self.world.sql(waiting, order))[0]
-        if who.provider == "stars":
-            self.world.control("POST", "/telegram/pay", {"user": who.phone.id, "invoice": url})
+        if subscriber.provider == "stars":
+            self.world.control("POST", "/telegram/pay", {"user": subscriber.phone.id, "invoice": url})
         else:
             self.world.control("POST", f"/payments/{payment}/pay", {})
-            who.card = payment
+            subscriber.card = payment
 
     def wait_until_paid(self, order):
         paid = "select from billing.orders where order_id = %s and state = 'paid'"
         eventually(120, f"order {order} is paid", lambda: self.world.sql(paid, order))
 
     def subscribe(self, provider, product=None, **fields):
-        who = self.add_buyer(provider)
-        who.order = self.order(who, product, renews="on", **fields)
-        self.pay(who, who.order)
-        self.wait_until_paid(who.order)
-        return who
+        subscriber = self.add_buyer(provider)
+        subscriber.order = self.order(subscriber, product, renews="on", **fields)
+        self.pay(subscriber, subscriber.order)
+        self.wait_until_paid(subscriber.order)
+        return subscriber
 
-    def decline(self, who, reason):
+    def decline(self, subscriber, reason):
         """From now on the subscriber's charges fail. An empty reason ends that."""
-        if who.provider != "stars":
-            self.world.control("POST", f"/payments/{who.card}/card", {"reason": reason})
+        if subscriber.provider != "stars":
+            self.world.control("POST", f"/payments/{subscriber.card}/card", {"reason": reason})
         elif reason:
-            self.without_stars.add(who.phone.id)
+            self.without_stars.add(subscriber.phone.id)
         else:
-            self.without_stars.discard(who.phone.id)
+            self.without_stars.discard(subscriber.phone.id)
 
-    def pay_by_hand(self, who):
-        order = self.state(who).unpaid_order_id
-        self.visit(who.email).send(f"/purchases/{order}", f"/purchases/{order}/pay", payment_method=who.provider)
-        self.pay(who, order)
+    def pay_by_hand(self, subscriber):
+        order = self.state(subscriber).unpaid_order_id
+        self.visit(subscriber.email).send(
+            f"/purchases/{order}", f"/purchases/{order}/pay", payment_method=subscriber.provider
+        )
+        self.pay(subscriber, order)
         self.wait_until_paid(order)
 
-    def begin_card_change(self, who):
+    def begin_card_change(self, subscriber):
         """Goes as far as the provider's page. Returns the next period's order, or None if no change is offered."""
-        buyer, path = self.visit(who.email), f"/purchases/{who.order}/subscription"
+        buyer, path = self.visit(subscriber.email), f"/purchases/{subscriber.order}/subscription"
         if f"{path}/payment-method" not in buyer.get(path):
             return None
-        page = buyer.send(path, f"{path}/payment-method", payment_method=who.provider)
-        return next((one for one in re.findall(r"/purchases/([0-9a-f-]{36})", page) if one != who.order), None)
+        page = buyer.send(path, f"{path}/payment-method", payment_method=subscriber.provider)
+        return next((one for one in re.findall(r"/purchases/([0-9a-f-]{36})", page) if one != subscriber.order), None)
 
-    def change_card(self, who):
-        order = self.begin_card_change(who)
+    def change_card(self, subscriber):
+        order = self.begin_card_change(subscriber)
         if order:
-            self.pay(who, order)
+            self.pay(subscriber, order)
             self.wait_until_paid(order)
         return bool(order)
 
-    def cancel_on_site(self, who):
-        path = f"/purchases/{who.order}/subscription"
-        return self.visit(who.email).send(path, path)
+    def cancel_on_site(self, subscriber):
+        path = f"/purchases/{subscriber.order}/subscription"
+        return self.visit(subscriber.email).send(path, path)
 
-    def cancel_as_seller(self, who):
-        path = f"/admin/sales/orders/{who.order}"
+    def cancel_as_seller(self, subscriber):
+        path = f"/admin/sales/orders/{subscriber.order}"
         self.visit(AUTHOR).send(path, f"{path}/cancel-subscription")
 
-    def refund(self, who):
+    def refund(self, subscriber):
         """The latest period, in full."""
-        order, total = self.periods(who)[-1][:2]
-        amount = str(total) if who.provider == "stars" else f"{total / 100:.2f}"
+        order, total = self.periods(subscriber)[-1][:2]
+        amount = str(total) if subscriber.provider == "stars" else f"{total / 100:.2f}"
         self.world.gateway("POST", f"/v1/orders/{order}/refund", {"amount": amount, "reason": "asked for it"})
 
-    def latest_payment(self, who):
+    def latest_payment(self, subscriber):
         """Its ID at the provider."""
         paid = "select provider_object_id from billing.payments where order_id = %s and state = 'succeeded'"
-        return self.world.sql(paid, self.periods(who)[-1][0])[0][0]
+        return self.world.sql(paid, self.periods(subscriber)[-1][0])[0][0]
 
     # ---- what we and the providers have recorded -------------------------------------------------
-    def state(self, who):
+    def state(self, subscriber):
         columns = "state cancel_reason renews_at paid_until grace_ends_at unpaid_order_id cancelled_at".split()
         row = self.world.sql(
-            f"select {', '.join(columns)} from billing.v_subscriptions where subscription_id = %s", who.order
+            f"select {', '.join(columns)} from billing.v_subscriptions where subscription_id = %s", subscriber.order
         )
         return collections.namedtuple("State", columns)(*row[0])
 
-    def periods(self, who):
+    def periods(self, subscriber):
         """(order, total, begins_at, ends_at) of each period that was paid."""
         paid = "select order_id, total, begins_at, ends_at from billing.orders where subscription_id = %s and paid_at is not null"
-        return self.world.sql(f"{paid} order by period", who.order)
+        return self.world.sql(f"{paid} order by period", subscriber.order)
 
-    def has_access(self, who):
+    def has_access(self, subscriber):
         entitled = "select from access.v_entitlements where user_id = %s and now() between since and coalesce(until, 'infinity')"
-        return bool(self.world.sql(entitled, who.user_id))
+        return bool(self.world.sql(entitled, subscriber.user_id))
 
     def star_transactions(self):
         out = []

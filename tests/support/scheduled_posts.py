@@ -31,14 +31,14 @@ def schedule_posts(
     """Stores `count` approved posts in Russian, whose time is in `in_seconds`; the editor allows no time in the past. Returns the first id."""
     return school.world.sql(
         """
-        with made as (
+        with inserted as (
             insert into posts.posts (post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts, send_at, late_policy,
                 skips_reapproval, state, approved_facts, approved_at)
             select gen_random_uuid(), course, kind, id, facts ->> 'title', 'ru', 'UTC', array[%s], at, %s, %s, 'approved', facts, least(at, now())
             from (select %s::bigint, %s, %s, now() + %s * interval '1 second') s (course, kind, id, at),
                 posts.facts_of(kind, id, course) facts, generate_series(1, %s)
             returning post_id)
-        insert into posts.placements (post_id, channel_id) select post_id, unnest(%s::uuid[]) from made returning post_id::text""",
+        insert into posts.placements (post_id, channel_id) select post_id, unnest(%s::uuid[]) from inserted returning post_id::text""",
         text,
         late_policy,
         skips_reapproval,
@@ -51,7 +51,7 @@ def schedule_posts(
 
 
 def wait_for_outcome(school, post_id, **wanted):
-    """The outcome in the post's one channel, once it has the `pending` members."""
+    """The outcome in the post's one channel, once it has the `wanted` members."""
 
     def look():
         (found,) = school.world.gateway("GET", f"/v1/posts/{post_id}/placements")["placements"]

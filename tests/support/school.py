@@ -56,9 +56,9 @@ class School:
         self.world.gateway("PUT", f"/v1/users/{author['id']}/roles", {"role": "author", "course_id": COURSE})
         return author
 
-    def finish(self, student, but=0):
-        """The student passes all lessons on Stepik, except the last `but`. Returns when stepik-sync has seen the passes."""
-        lessons = self.lessons[: len(self.lessons) - but]
+    def finish(self, student, except_last=0):
+        """The student passes all lessons on Stepik, but for `except_last` at the end. Waits for stepik-sync."""
+        lessons = self.lessons[: len(self.lessons) - except_last]
         for lesson in lessons:
             self.world.pass_lesson(student["user"], lesson)
         self.world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
@@ -75,7 +75,7 @@ class School:
         """A path that signs the person in once."""
         return self.world.gateway("POST", "/v1/sign-in-links", {"user": email})["path"]
 
-    def browse(self, script, **asked):
-        """Runs tests/e2e/SCRIPT with the site's address, the folder for screenshots, and `requested` as JSON. Returns
+    def browse(self, script, **params):
+        """Runs tests/e2e/SCRIPT with the site's address, the folder for screenshots, and `params` as JSON. Returns
         what it printed."""
-        return run_node(script, self.world.gateway_url, self.SCREENSHOTS, asked)
+        return run_node(script, self.world.gateway_url, self.SCREENSHOTS, params)

@@ -7,7 +7,7 @@ import time
 from support.phone import OFFSET
 from support.world import COURSE, ROOT
 
-FIRST = 900_000_000  # Stepik ID of the first, as in site_students.sql
+FIRST = 900_000_000  # Stepik ID of the first student, as in site_students.sql
 KINDS_OF_STUDENTS = 50  # so many in a row have passed 0 to 49 lessons, and some wait for a video (site_students.sql)
 
 
@@ -22,7 +22,7 @@ def add_course(world):
             lessons.append((modules[-1][0], int(fields[0]), fields[2], []))
         elif kind == "step" and fields[3] != "0":
             lessons[-1][3].append(int(fields[1]))
-    lessons = [l for l in lessons if l[3]]
+    lessons = [entry for entry in lessons if entry[3]]
     world.sql(
         "insert into learning.courses (course_id, structure_read_at, good_sweep_ended_at, is_public)"
         " values (%s, now(), now(), true)",
@@ -78,7 +78,7 @@ class Students:
     """The first `count` students; each has a session, and an account on Telegram."""
 
     def __init__(self, world):
-        self.world, self.count, self.played = world, 0, 0
+        self.world, self.count, self.known_to_sandbox = world, 0, 0
         self.cookies = world.log_dir / "cookies"
 
     def grow_to(self, count):
@@ -94,13 +94,13 @@ class Students:
         print(f"  {count} students ({time.monotonic() - started_at:.0f} s)", flush=True)
 
     @staticmethod
-    def cookie(n):
-        return "__Host-session=" + hashlib.sha256(f"token{n}".encode()).hexdigest()
+    def cookie(ordinal):
+        return "__Host-session=" + hashlib.sha256(f"token{ordinal}".encode()).hexdigest()
 
     def register_telegram_ids(self, count):
         """Telegram ids of the first `count`; the sandbox gets to know them."""
-        new = [{"user": FIRST + n} for n in range(self.played, count)]
+        new = [{"user": FIRST + n} for n in range(self.known_to_sandbox, count)]
         if new:
             self.world.control("POST", "/students", {"course": COURSE, "list": new})
-        self.played = max(self.played, count)
+        self.known_to_sandbox = max(self.known_to_sandbox, count)
         return [FIRST + n + OFFSET for n in range(count)]

@@ -63,8 +63,10 @@ def add_reader(school, permissions):
 
 def plant_stranger(school, author, show):
     """Returns the stranger. The responses to the author's forms go into `author.bodies`."""
-    world, her = school.world, box_office.add_person(school, FIRST_NAME, SURNAME)
-    world.sql("update accounts.users set phone = %s, telegram_username = %s where id = %s", PHONE, USERNAME, her.id)
+    world, stranger = school.world, box_office.add_person(school, FIRST_NAME, SURNAME)
+    world.sql(
+        "update accounts.users set phone = %s, telegram_username = %s where id = %s", PHONE, USERNAME, stranger.id
+    )
 
     def submit(path, **fields):
         author.bodies[f"POST {path} {fields}"] = author.visitor.send(path, path, **fields)
@@ -76,35 +78,40 @@ def plant_stranger(school, author, show):
     gift = world.gateway("PUT", f"/v1/products/{uuid.uuid4()}", lesson)["product_id"]
     submit(f"/admin{show['path']}/guests", name="Typed Name", email="speaker@example.org")
     for product in (gift, show["ticket_types"][0]["ticket_type_id"]):
-        submit("/admin/sales/orders", email=her.email, product=product)
+        submit("/admin/sales/orders", email=stranger.email, product=product)
     # This creates a second account with her address, which would get any later gift.
-    submit(f"/admin{school.show['path']}/guests", name="Typed Name", email=her.email)
-    submit("/admin/guests", email=her.email)
-    submit("/admin/students/import", table=f"email\n{her.email}".encode())
-    world.sql("update catalog.transfers set email = %s", her.email)  # The form would refuse a course that is on sale.
+    submit(f"/admin{school.show['path']}/guests", name="Typed Name", email=stranger.email)
+    submit("/admin/guests", email=stranger.email)
+    submit("/admin/students/import", table=f"email\n{stranger.email}".encode())
+    world.sql(
+        "update catalog.transfers set email = %s", stranger.email
+    )  # The form would refuse a course that is on sale.
     given = "select from access.v_grants join tickets.tickets on holder_id = user_id where user_id = %s"
-    eventually(60, "she has the gifts", lambda: world.sql(given, her.id))
-    return her
+    eventually(60, "she has the gifts", lambda: world.sql(given, stranger.id))
+    return stranger
 
 
-def urls_about(school, her, show):
+def urls_about(school, stranger, show):
     """Each staff route with each ID that leads to her, and with the queries that some routes require."""
     found = school.world.sql(
         "select id from accounts.users where email = %s union select order_id from billing.orders where user_id = %s"
         " union select guest_id from guests.guests where email = %s"
         " union select import_id from accounts.import_rows where email = %s",
-        *(her.email, her.id, her.email, her.email),
+        *(stranger.email, stranger.id, stranger.email, stranger.email),
     )
     ids = [show["show_id"], *(str(one) for one, in found)]
     queries = {
         "rule-preview": ["scope=course&rule=always"],
         "unlock-date-preview": ["scope=course"],
-        "/(search|students|users|people|attendees|orders)$": ["q=Quillf", f"q={her.email}", "q=0671112233"],
+        "/(search|students|users|people|attendees|orders)$": ["q=Quillf", f"q={stranger.email}", "q=0671112233"],
         "/students(/csv)?$": [f"audience=registered:{show['show_id']}"],
-        "new-message|grants$|explain": [f"user={her.id}", f"student={her.email}"],
+        "new-message|grants$|explain": [f"user={stranger.id}", f"student={stranger.email}"],
     }
     for route in staff_routes():
         route = route.replace("{course_id}", str(COURSE)).replace("{lesson_id}", str(school.lessons[0]))
-        asked = ["", *(f"?{query}" for pattern, some in queries.items() if re.search(pattern, route) for query in some)]
-        for one, query in itertools.product(ids if "{" in route else [""], asked):
+        suffixes = [
+            "",
+            *(f"?{query}" for pattern, some in queries.items() if re.search(pattern, route) for query in some),
+        ]
+        for one, query in itertools.product(ids if "{" in route else [""], suffixes):
             yield re.sub(r"\{\w+\}", one, route) + query

@@ -18,9 +18,9 @@ CLOCK = (
 class StreamController:
     """The encoder of `show`. `picture` are arguments of Encoder; without them the video is CLOCK."""
 
-    def __init__(self, school, show, **image):
+    def __init__(self, school, show, **picture):
         self.school, self.show, self.encoder = school, show, None
-        self.picture = image or {"more": ("-vf", CLOCK, "-r", "15")}
+        self.picture = picture or {"more": ("-vf", CLOCK, "-r", "15")}
 
     def start_encoder(self):
         """Goes live, too. Returns when the origin took the encoder, in ms since 1970."""
@@ -48,7 +48,7 @@ class StreamController:
         self.kill_encoder()
 
     def browse(self, script, actions, **params):
-        """As School.browse. The script may call the three methods above and the functions in `actions_taken` by name."""
+        """As School.browse. The script may call the three methods above and the functions in `actions` by name."""
         actions = {"start_encoder": self.start_encoder, "kill_encoder": self.kill_encoder, "end": self.end, **actions}
         with serve_callbacks(actions) as url:
             try:

@@ -1,4 +1,4 @@
-"""Steps that the tests of single subscriptions and of the move from a group share."""
+"""Helpers for the tests of Boomstream subscriptions: those of type single, and the move to one from a group."""
 import re
 
 from support.world import COURSE, call, eventually
@@ -33,6 +33,7 @@ def pass_lessons(world, lessons, students=1):
 
 
 def has_finished_trial(world, subscription):
+    """Whether boomstream-grant's probe has found that the subscription allows several buyers with one email."""
     return world.sql(
         "select 1 from access.duplicate_email_probes where subscription_code = %s and allows_duplicate_email and due_at is null",
         subscription,

@@ -17,7 +17,7 @@ def return_ticket(holder, ticket):
 
 
 def find_notifications(world, deduplication_key):
-    """(reader, fact, heading) of the notifications whose fact is like `deduplication_key`, as they have reached web-gateway."""
+    """(user id, key, heading) of the notifications in the event log whose key matches this LIKE pattern."""
     return world.sql(
         "select event #>> '{data,user_id}', event #>> '{data,deduplication_key}', event #>> '{data,heading}' from accounts.v_event_log"
         " where event ->> 'type' = 'notification_requested' and event #>> '{data,deduplication_key}' like %s",

@@ -77,12 +77,12 @@ class Viewer:
     def status(self, file="index.m3u8"):
         """One request from code that is not asynchronous."""
 
-        async def once():
+        async def get_status():
             status, _ = await self.get(file)
             self.close()
             return status
 
-        return asyncio.run(once())
+        return asyncio.run(get_status())
 
     async def watch(self, seconds, until_refused=False):
         """Loads the playlist each second, and each new segment. Returns the seconds watched."""

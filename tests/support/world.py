@@ -40,8 +40,8 @@ DAEMONS = ("web-gateway", "stepik-sync", "boomstream-grant")  # tests that need 
 MAX_TEMPLATES = 16  # each build has one for each set of modules
 COURSE = 247644
 TOKEN = "integration-token-0123456789abcdef"
-BOT_TOKEN = "8090000001:sandbox-bot-token-known-to-everyone"  # at Telegram
-BOTS_OWN_TOKEN = "telegram-bot-token-0123456789abcdef"  # at the gateway
+BOT_TOKEN = "8090000001:sandbox-bot-token-known-to-everyone"  # the bot's token at Telegram
+BOTS_OWN_TOKEN = "telegram-bot-token-0123456789abcdef"  # the bot's token at web-gateway
 SECRETS = {
     "SECRET_KEY": "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=",
     "ADMIN_API_TOKEN": TOKEN,
@@ -79,8 +79,8 @@ def free_port():
         reservation = socket.socket(socket.AF_UNIX)
         try:
             reservation.bind(f"\0coursegate-port-{port}")
-            with socket.socket() as s:
-                s.bind(("127.0.0.1", port))
+            with socket.socket() as listener:
+                listener.bind(("127.0.0.1", port))
         except OSError as error:
             reservation.close()
             if error.errno != errno.EADDRINUSE:
@@ -90,12 +90,12 @@ def free_port():
             return port
 
 
-def eventually(limit, what, probe, every=None):
-    """Polls probe() until it is truthy; raises Failed(what) with the last result after `limit` seconds.
+def eventually(seconds, expectation, probe, every=None):
+    """Polls probe() and returns its first truthy result. After `seconds`, raises Failed with the `expectation`.
 
     `every` is the pause between probes, in seconds. By default it is twice the probe's own time, from 0.05 to 0.5,
     because a slow probe would otherwise take the processor from the daemons for which the test is waiting."""
-    deadline = time.monotonic() + limit
+    deadline = time.monotonic() + seconds
     last = None
     while (began := time.monotonic()) < deadline:
         try:
@@ -105,7 +105,7 @@ def eventually(limit, what, probe, every=None):
         except (OSError, http.client.HTTPException, psycopg2.OperationalError) as fault:
             last = fault
         wait(min(max(2 * (time.monotonic() - began), 0.05), 0.5) if every is None else every)
-    raise Failed(f"not within {limit:.0f} s: {what}; last: {last!r}")
+    raise Failed(f"not within {seconds:.0f} s: {expectation}; last: {last!r}")
 
 
 def control_servers(verb, **environment):
@@ -127,7 +127,7 @@ def eval_on_broker(expressions):
         text=True,
     )
     if not done.stdout.startswith("{ok,"):
-        raise Failed(f"the broker does not do it: {done.stdout}{done.stderr}")
+        raise Failed(f"the broker could not evaluate it: {done.stdout}{done.stderr}")
     return done.stdout
 
 
@@ -151,15 +151,15 @@ def template_name(ctl, modules):
     return "it_migrated_" + digest.hexdigest()[:16]
 
 
-def call(base, method, path, body=None, token=None, timeout=30, once=None):
-    """One HTTP request; returns (status, parsed JSON or text). Sent again with the same `once`, it is done once."""
+def call(base, method, path, body=None, token=None, timeout=30, idempotency_key=None):
+    """One HTTP request; returns (status, parsed JSON or text). The gateway runs a repeated key only once."""
     url = urllib.parse.urlsplit(base)
     connection = http.client.HTTPConnection(url.hostname, url.port, timeout=timeout)
     headers = {"Accept": "application/json"}
     if token:
         headers["Authorization"] = f"Bearer {token}"
-    if once:
-        headers["Idempotency-Key"] = once
+    if idempotency_key:
+        headers["Idempotency-Key"] = idempotency_key
     payload = None
     if body is not None:
         payload = json.dumps(body)
@@ -247,7 +247,11 @@ class World:
 
     def set_modules(self, modules):
         """Migrates to these modules and restarts the running daemons that remain. It starts no new daemon."""
-        running = {name: how for name, how in self.started.items() if name in self.processes and how[0] != "sandbox"}
+        running = {
+            instance: (daemon, env)
+            for instance, (daemon, env) in self.started.items()
+            if instance in self.processes and daemon != "sandbox"
+        }
         self.stop_queue_keeper()
         for instance in running:
             self.stop(instance)
@@ -395,7 +399,7 @@ class World:
             )
 
     def wait_ready(self, instance, limit=60):
-        def look():
+        def is_ready():
             if self.processes[instance].poll() is not None:
                 raise Failed(
                     f"{instance} ended with {self.processes[instance].returncode}; "
@@ -403,7 +407,7 @@ class World:
                 )
             return call(f"http://127.0.0.1:{self.admin_ports[instance]}", "GET", "/ready")[0] == 200
 
-        eventually(limit, f"{instance} ready", look)
+        eventually(limit, f"{instance} ready", is_ready)
 
     def log(self, instance):
         return (self.log_dir / f"{instance}.log").read_text(errors="replace")
@@ -412,23 +416,26 @@ class World:
         return "\n".join(self.log(instance).splitlines()[-lines:])
 
     def start_all(self, **per_daemon):
+        """Starts the sandbox and DAEMONS. `per_daemon` has their settings: web_gateway={"NAME": "value"}."""
         self.start("sandbox")
         for daemon in DAEMONS:
             self.start(daemon, **per_daemon.get(daemon.replace("-", "_"), {}))
 
-    def stop(self, instance, how=signal.SIGTERM):
+    def stop(self, instance, signal_number=signal.SIGTERM):
         process = self.processes.pop(instance, None)
         if not process or process.poll() is not None:
             return process.returncode if process else None
-        if how == signal.SIGKILL:
-            os.killpg(process.pid, how)  # nginx's workers and stage's ffmpeg, too
+        if signal_number == signal.SIGKILL:
+            os.killpg(process.pid, signal_number)  # nginx's workers and stage's ffmpeg, too
         else:
-            process.send_signal(how)
+            process.send_signal(signal_number)
         try:
             return process.wait(60)
         except subprocess.TimeoutExpired:
             process.kill()
-            raise Failed(f"{instance} did not stop within 60 s of {how!r}; its log ends:\n{self.log_tail(instance)}")
+            raise Failed(
+                f"{instance} did not stop within 60 s of {signal_number!r}; its log ends:\n{self.log_tail(instance)}"
+            )
 
     def kill_and_restart(self, instance):
         daemon, env = self.started[instance]
@@ -451,14 +458,16 @@ class World:
                 if word in text:
                     raise Failed(f"{log.name}: {word}\n{text[text.index(word) - 200:][:4000]}")
 
-    # ---- the two sides ---------------------------------------------------------------------------
-    def gateway(self, method, path, body=None, expect=(200, 201, 202), once=None):
-        status, response = call(self.gateway_url, method, path, body, TOKEN, once=once)
+    # ---- the API, the sandbox and the database ---------------------------------------------------
+    def gateway(self, method, path, body=None, expect=(200, 201, 202), idempotency_key=None):
+        """Calls the API as the administrator, and returns the response. `expect` has the allowed statuses."""
+        status, response = call(self.gateway_url, method, path, body, TOKEN, idempotency_key=idempotency_key)
         if status not in expect:
             raise Failed(f"{method} {path}: {status} {response}")
         return response
 
     def control(self, method, path, body=None):
+        """Calls the sandbox's control API, through which a test plays Stepik, Boomstream, Telegram and the banks."""
         status, response = call(self.sandbox_url, method, "/control" + path, body)
         if status not in (200, 201, 202, 204):
             raise Failed(f"{method} /control{path}: {status} {response}")
@@ -495,6 +504,7 @@ class World:
 
     # ---- a course with students ------------------------------------------------------------------
     def connect_course(self, **more):
+        """Connects the sample course, and returns lessons() once stepik-sync has read them."""
         self.gateway(
             "PUT",
             f"/v1/courses/{COURSE}",
@@ -545,7 +555,7 @@ class World:
         """A video for each lesson, all in one subscription: of type single, or else the group. The other lessons are
         marked as needing none, or Health would report those that students earn."""
         listed = self.control("GET", "/subscriptions")
-        video = {l["lesson"]: l for l in listed["lessons"]}
+        video = {entry["lesson"]: entry for entry in listed["lessons"]}
         self.gateway(
             "POST",
             f"/v1/courses/{COURSE}/media",
@@ -587,11 +597,11 @@ class World:
         )
 
     def buyers(self):
-        """The sandbox's buyers, deleted ones included, without those of boomstream-grant's address trials."""
+        """The sandbox's buyers, deleted ones included, without those of boomstream-grant's duplicate email probes."""
         return [b for b in self.control("GET", "/ledger")["buyers"] if not b["email"].startswith("trial-")]
 
     def grant_calls(self):
-        """Calls of addbuyer, without the two of each address trial."""
+        """Calls of addbuyer, without the two with which each subscription is probed for duplicate emails."""
         return (
             self.calls("boomstream", "addbuyer")
             - 2 * self.sql("select count(*) from access.duplicate_email_probes")[0][0]
@@ -606,6 +616,7 @@ class World:
 
     # ---- invariants ------------------------------------------------------------------------------
     def grants(self, state="confirmed"):
+        """The number of grants in this state."""
         return self.sql("select count(*) from access.v_grants where state = %s", state)[0][0]
 
     def grant_progress(self):
@@ -621,8 +632,8 @@ class World:
     def assert_settled(self, expected, subscriptions, limit=120, pairs=None, canary=None):
         """Every passed lesson has exactly one confirmed grant per subscription, the provider exactly one buyer per
         (student, video), one grant_issued per grant, no dead letters, nothing left in an outbox. `pairs`, where
-        given, are the (Stepik user, lesson) that were passed, and nothing else may be unlocked. `canary`: an
-        email whose videos come and go.
+        given, are the (Stepik user, lesson) that were passed, and nothing else may be unlocked. `expected` counts
+        the grants, and `subscriptions` the live buyers at Boomstream. The buyers of the email `canary` are ignored.
         """
         try:
             eventually(limit, f"{expected} confirmed grants", lambda: self.grants() == expected or None)

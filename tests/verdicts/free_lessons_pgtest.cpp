@@ -20,6 +20,8 @@ struct free_course : sandboxed_course
             "insert into catalog.free_lessons (course_id, lesson_id) values (247644, 11)");
     }
 
+    // Waits until `count` buyers are live and no work is left. Each claimed or due video subtracts 100, so that the
+    // result cannot match before that.
     async::task<void> wait_for_buyers(int count)
     {
         return pass_time_until("the visitors' buyers", [this, count] {
@@ -49,7 +51,7 @@ TEST_CASE(
         for (const int n : {1, 2})
             CHECK(course.videos_playing_with(course.free_video_access_code(n)) ==
                   std::vector{course.video_code(n)});
-        co_await course.request_audit(true, 0);
+        co_await course.request_audit(/*dry_run=*/true, /*max_repairs=*/0);
         co_await course.until("the audit", [&] { return course.count_events("audit_completed") == 1; });
         CHECK(course.query_number("select extra from access.v_audits") == 0);
 

@@ -17,18 +17,16 @@ public:
     boomstream_grant::student_record student;
     std::map<std::string, base::time_point> buyers; // at Boomstream: until when, by subscription
 
-    courses::unlock_history& history()
-    {
-        return student.progress.begin()->second.history;
-    } // of the only course
+    // The student has only one course.
+    courses::unlock_history& history() { return student.progress.begin()->second.history; }
 
-    // What a worker does. With `calls` Boomstream is asked for all that is due, until nothing is.
-    void run_worker(const boomstream_grant::course_settings& course, base::time_point now, bool calls)
+    // Plans the student, as a worker does. With `makes_calls`, it makes calls and plans again until nothing is due.
+    void run_worker(const boomstream_grant::course_settings& course, base::time_point now, bool makes_calls)
     {
         const boomstream_grant::course_map courses{
             {course.id, std::make_shared<boomstream_grant::course_settings>(course)}};
         apply_plan(plan_student(student, courses, now, base::new_uuid));
-        for (bool more = calls; more;) {
+        for (bool more = makes_calls; more;) {
             more = make_due_calls(course.state == courses::course_state::connected, now);
             const auto changes = plan_student(student, courses, now, base::new_uuid);
             apply_plan(changes);
@@ -46,8 +44,8 @@ private:
             student.verdicts[lesson] = verdict;
     }
 
-    // True when something was done. New videos wait where none may be opened.
-    bool make_due_calls(bool may_open, base::time_point now)
+    // Returns true if a buyer changed at Boomstream. New buyers wait while the course is paused.
+    bool make_due_calls(bool is_course_running, base::time_point now)
     {
         bool has_called = false;
         for (auto& [key, of_scope] : student.buyers) {
@@ -56,7 +54,7 @@ private:
                 buyers.erase(key.subscription);
                 has_called = true;
             }
-            if (incoming && may_open && incoming->ends_at > now) {
+            if (incoming && is_course_running && incoming->ends_at > now) {
                 live = std::exchange(incoming, std::nullopt);
                 for (const auto& row : student.grants | std::views::values)
                     if (row.subscription_code == key.subscription && row.awaits_call())

@@ -30,6 +30,7 @@ public:
     static constexpr int video_count = 8;
     static std::string video_code(int number) { return "VIDEO00" + std::to_string(number); }
 
+    // `same_email` names a sandbox::same_email_handling: what Boomstream does with a second buyer at one address.
     explicit sandboxed_course(const std::string& subscription, const std::string& same_email = "second")
     {
         sandbox_.settings.same_email = base::find_enum<sandbox::same_email_handling>(same_email).value();
@@ -78,7 +79,7 @@ public:
             course_id, code, is_single ? "single" : "group"));
     }
 
-    // All waits and retries are over.
+    // Ends every backoff, and the claims of lost calls, so that the workers retry at once.
     async::task<void> skip_waits()
     {
         sql(R"(
@@ -158,7 +159,7 @@ public:
     // What the sandbox's player decides.
     bool can_play(const std::string& media, const std::string& code)
     {
-        return boomstream_project().check_playback(media, code, "a phone", base::now(), false) ==
+        return boomstream_project().check_playback(media, code, "a phone", base::now(), /*spend=*/false) ==
                sandbox::playback_result::plays;
     }
 

@@ -1,4 +1,4 @@
-// Buyers in a subscription of type single, and the address trial that comes before them.
+// Buyers in a subscription of type single, and the probe that first tests whether one email can hold two codes.
 #include "sandboxed_course.hpp"
 #include "storage/calls/call.hpp"
 
@@ -20,9 +20,9 @@ struct single_course : sandboxed_course
         attach_video(12, video_code(3));
     }
 
-    async::task<void> wait_for_address_trial()
+    async::task<void> wait_for_email_probe()
     {
-        co_await pass_time_until("the trial", [this] {
+        co_await pass_time_until("the probe", [this] {
             return query_number("select count(*) from access.duplicate_email_probes where due_at is null") >
                    0;
         });
@@ -51,7 +51,9 @@ TEST_CASE("each video has its own code, under the student's address only if that
     foreign.email = address;
     foreign.hash = "555555555";
     sandbox::seeded_random random;
-    REQUIRE(course.boomstream_project().add_buyer(foreign, base::now(), random, false).has_value());
+    REQUIRE(course.boomstream_project()
+            .add_buyer(foreign, base::now(), random, /*reuse_email=*/false)
+            .has_value());
     course.run_with_sandbox([&]() -> async::task<void> {
         co_await course.record_and_deliver_pass(101, 11);
         co_await course.record_and_deliver_pass(101, 12);
@@ -62,16 +64,16 @@ TEST_CASE("each video has its own code, under the student's address only if that
     CHECK(buyers.size() == 4);
     CHECK(std::ranges::count(buyers, address, &sandbox::buyer::email) == (same_email == "second" ? 4 : 1));
     CHECK(course.can_play(foreign.media, foreign.hash));
-    CHECK(course.calls["addbuyer"] == 2 + 3);
+    CHECK(course.calls["addbuyer"] == 2 + 3); // two for the probe, and one for each video
     CHECK(course.count_events("grant_issued") == 2);
 }
 
-TEST_CASE("a trial that is cut off at any call has the right result and leaves no buyer", "[slow]")
+TEST_CASE("an email probe that is cut off at any call has the right result and leaves no buyer", "[slow]")
 {
     const std::string same_email = GENERATE("second", "replaced", "kept");
     single_course course(same_email);
     course.run_with_sandbox([&]() -> async::task<void> {
-        co_await course.wait_for_address_trial();
+        co_await course.wait_for_email_probe();
         for (const auto injected : {injected_fault::lost_request, injected_fault::lost_response})
             for (int ordinal = 1; ordinal <= 5; ++ordinal) {
                 CAPTURE(same_email, injected, ordinal);
@@ -79,7 +81,7 @@ TEST_CASE("a trial that is cut off at any call has the right result and leaves n
                     return --left == 0 ? injected : injected_fault::nothing;
                 };
                 course.sql("delete from access.duplicate_email_probes");
-                co_await course.wait_for_address_trial();
+                co_await course.wait_for_email_probe();
                 CHECK(
                     course.query_value("select allows_duplicate_email from access.duplicate_email_probes") ==
                     (same_email == "second" ? "t" : "f"));
@@ -88,7 +90,7 @@ TEST_CASE("a trial that is cut off at any call has the right result and leaves n
     });
 }
 
-TEST_CASE("subscriptions with one video each share one trial")
+TEST_CASE("subscriptions with one video each share one email probe")
 {
     sandboxed_course course("GROUP1");
     course.attach_video(11, course.video_code(1), "SINGLE1");
@@ -165,7 +167,7 @@ TEST_CASE("a grant is confirmed only when all its videos have buyers, and stays 
 {
     single_course course;
     course.run_with_sandbox([&]() -> async::task<void> {
-        co_await course.wait_for_address_trial();
+        co_await course.wait_for_email_probe();
         REQUIRE(course.boomstream_project().detach_media("SINGLE1", course.video_code(1)).has_value());
         co_await course.record_and_deliver_pass(101, 11);
         co_await course.pass_time_until("it is rejected, and the other video is not", [&] {
@@ -187,7 +189,7 @@ TEST_CASE("a grant is confirmed only when all its videos have buyers, and stays 
         course.check_own_codes(2);
         CHECK(course.live_buyers_in("SINGLE1").size() == 2);
 
-        co_await course.request_manual_change(course.anna, 11, false);
+        co_await course.request_manual_change(course.anna, 11, /*is_grant=*/false);
         co_await course.wait_for_grant_state(course.anna, 11, "revoked");
         CHECK(course.live_buyers_in("SINGLE1").empty());
     });
@@ -195,7 +197,7 @@ TEST_CASE("a grant is confirmed only when all its videos have buyers, and stays 
     CHECK(course.count_events("grant_revoked") == 1);
 }
 
-TEST_CASE("reconciliation restores a lost buyer and deletes a revoked one that still plays")
+TEST_CASE("an audit restores a lost buyer and deletes a revoked one that still plays")
 {
     single_course course;
     course.run_with_sandbox([&]() -> async::task<void> {
@@ -203,19 +205,21 @@ TEST_CASE("reconciliation restores a lost buyer and deletes a revoked one that s
         co_await course.record_and_deliver_pass(101, 12);
         co_await course.wait_until_idle();
         const auto codes = course.unlocked_videos(course.anna);
-        co_await course.request_manual_change(course.anna, 12, false);
+        co_await course.request_manual_change(course.anna, 12, /*is_grant=*/false);
         co_await course.wait_until_idle();
         sandbox::buyer_request revoked;
         revoked.subscription = "SINGLE1";
         revoked.media = course.video_code(3);
         revoked.hash = codes.at(revoked.media);
         sandbox::seeded_random random;
-        REQUIRE(course.boomstream_project().add_buyer(revoked, base::now(), random, false).has_value());
+        REQUIRE(course.boomstream_project()
+                .add_buyer(revoked, base::now(), random, /*reuse_email=*/false)
+                .has_value());
         REQUIRE(course.boomstream_project()
                 .delete_buyer("SINGLE1", codes.at(course.video_code(2)), base::now())
                 .has_value());
 
-        co_await course.request_audit(false, 10);
+        co_await course.request_audit(/*dry_run=*/false, /*max_repairs=*/10);
         co_await course.until("the audit", [&] { return course.count_events("audit_completed") == 1; });
         co_await course.wait_until_idle();
         CHECK_FALSE(course.can_play(revoked.media, revoked.hash));
@@ -228,11 +232,11 @@ TEST_CASE("nothing is granted in a subscription until its type is known")
     single_course course;
     course.sql("update catalog.subscriptions set kind = null");
     course.run_with_sandbox([&]() -> async::task<void> {
-        const auto request = co_await course.request_manual_change(course.anna, 11, true);
+        const auto request = co_await course.request_manual_change(course.anna, 11, /*is_grant=*/true);
         co_await course.wait_until_idle();
         CHECK(course.calls["addbuyer"] == 0);
         CHECK(course.request_state(request) == "pending");
-        course.set_subscription_type("SINGLE1", true);
+        course.set_subscription_type("SINGLE1", /*is_single=*/true);
         co_await course.deliver_media_changed();
         co_await course.wait_until_idle();
         CHECK(course.request_state(request) == "done");

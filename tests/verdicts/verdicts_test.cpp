@@ -61,7 +61,7 @@ public:
             lesson.gradable_steps = *rc::gen::inRange(0, 3);
             structure_.push_back(lesson);
             if (*rc::gen::inRange(0, 4) != 0)
-                put_video(id);
+                attach_video(id);
         }
     }
 
@@ -79,21 +79,21 @@ public:
             break;
         case 2:
         case 3:
-            if (!done_.enrolled)
-                done_.enrolled = boomstream_grant::enrollment{now_, now_, false};
+            if (!progress_.enrolled)
+                progress_.enrolled = boomstream_grant::enrollment{.joined_at = now_, .seen_at = now_};
             break;
         case 4:
         case 5:
         case 6:
-            if (done_.enrolled && !done_.enrolled->has_left)
-                done_.passed[id].seen_at = now_;
+            if (progress_.enrolled && !progress_.enrolled->has_left)
+                progress_.passed[id].seen_at = now_;
             break;
         case 7:
         case 8:
             now_ += day;
             break;
         case 9:
-            put_video(id);
+            attach_video(id);
             break;
         case 10:
             course_.state = pick_random<courses::course_state>(
@@ -106,12 +106,12 @@ public:
             add_manual_request(id);
             break;
         case 13: // a refund, and a change of mind
-            if (done_.enrolled)
-                done_.enrolled->has_left = !done_.enrolled->has_left;
+            if (progress_.enrolled)
+                progress_.enrolled->has_left = !progress_.enrolled->has_left;
             break;
         case 14:
-            if (done_.enrolled)
-                done_.enrolled->is_teacher = !done_.enrolled->is_teacher;
+            if (progress_.enrolled)
+                progress_.enrolled->is_teacher = !progress_.enrolled->is_teacher;
             break;
         case 15:
         case 16:
@@ -122,7 +122,7 @@ public:
             simulate_purchase(id);
             break;
         case 19:
-            done_.entitlements.clear();
+            progress_.entitlements.clear();
             break;
         case 20: // for those who joined long ago, lately, or never
         case 21:
@@ -140,7 +140,7 @@ public:
         case 25:
         case 26:
         case 27:
-            done_.own_end = random_expiry();
+            progress_.own_end = random_expiry();
             break;
         case 28:
         case 29:
@@ -161,13 +161,13 @@ public:
         check_student_expiry();
         if (!has_caught_up_)
             return;
-        lesson_ids open_there;
+        lesson_ids open_at_boomstream;
         for (std::int64_t id = 1; id <= lessons; ++id)
             for (const auto& subscription : {subscription_of_lesson(id), single_subscription_code(id)})
                 if (const auto until = boomstream_.buyers.find(subscription);
                     until != boomstream_.buyers.end() && until->second > now_)
-                    open_there.insert(id);
-        RC_ASSERT(shown_as_unlocked() == open_there);
+                    open_at_boomstream.insert(id);
+        RC_ASSERT(shown_as_unlocked() == open_at_boomstream);
         // Boomstream expires access itself, on the date shown to the student.
         visible_lessons_matching([&](const courses::visible_lesson& lesson) {
             if (lesson.state == courses::display_state::open)
@@ -189,24 +189,24 @@ private:
     void check_student_expiry() const
     {
         const auto terms = unlock_conditions_of(structure_, rules_, media_);
-        auto who = student_status_of(trail_student_, student_course_state());
-        const auto with_end = evaluate_access(course_, terms, who, now_);
-        who.own_end.reset();
+        auto status = student_status_of(trail_student_, student_course_state());
+        const auto with_end = evaluate_access(course_, terms, status, now_);
+        status.own_end.reset();
         auto endless = course_;
         endless.access_until.reset();
-        const auto without = evaluate_access(endless, terms, who, now_);
+        const auto without = evaluate_access(endless, terms, status, now_);
         for (std::size_t i = 0; i < terms.size(); ++i) {
             const bool is_covered =
-                std::ranges::any_of(who.entitlements, [&](const courses::entitlement& entitlement) {
+                std::ranges::any_of(status.entitlements, [&](const courses::entitlement& entitlement) {
                     return entitlement.is_active_at(now_) &&
                            (entitlement.lesson_id == 0 || entitlement.lesson_id == terms[i].lesson_id);
                 });
-            const bool closes = done_.own_end
-                                    ? *done_.own_end <= now_ && (!is_covered || course_.has_ended(now_))
+            const bool closes = progress_.own_end
+                                    ? *progress_.own_end <= now_ && (!is_covered || course_.has_ended(now_))
                                     : course_.has_ended(now_);
             RC_ASSERT(with_end[i].open == (without[i].open && !closes));
             if (course_.access_until)
-                RC_ASSERT(with_end[i].ends_at.value() <= *std::max(course_.access_until, done_.own_end));
+                RC_ASSERT(with_end[i].ends_at.value() <= *std::max(course_.access_until, progress_.own_end));
         }
     }
 
@@ -225,7 +225,7 @@ private:
         const auto by_rules = evaluate_access(for_everybody, terms, without_purchase, now_);
         const auto unbought = evaluate_access(course_, terms, without_purchase, now_);
         for (std::size_t i = 0; i < terms.size(); ++i) {
-            const auto has = [&](bool follows_unlock_rules) {
+            const auto has_entitlement = [&](bool follows_unlock_rules) {
                 return std::ranges::any_of(buyer.entitlements, [&](const courses::entitlement& entitlement) {
                     return entitlement.follows_unlock_rules == follows_unlock_rules &&
                            entitlement.is_active_at(now_) &&
@@ -236,18 +236,19 @@ private:
             if (terms[i].is_removed || lesson_facts.manual == courses::manual_override::locked ||
                 course_.has_ended(now_))
                 continue;
-            if (has(false))
+            if (has_entitlement(/*follows_unlock_rules=*/false))
                 RC_ASSERT(bought[i].basis.has_value());
-            else if (has(true) && by_rules[i].basis == courses::reason::passed)
+            else if (has_entitlement(/*follows_unlock_rules=*/true) &&
+                     by_rules[i].basis == courses::reason::passed)
                 RC_ASSERT(bought[i].basis.has_value());
-            else if (!has(true) &&
+            else if (!has_entitlement(/*follows_unlock_rules=*/true) &&
                      std::ranges::all_of(lesson_facts.unlocks, &courses::unlock::is_permanent) &&
                      bought[i].basis)
                 RC_ASSERT(unbought[i].basis.has_value());
         }
     }
 
-    void put_video(std::int64_t id)
+    void attach_video(std::int64_t id)
     {
         if (settings_.media.contains(id))
             return;
@@ -272,7 +273,7 @@ private:
     void add_manual_request(std::int64_t id)
     {
         using enum courses::manual_request_kind;
-        done_.history.requests.push_back({.request_id = base::new_uuid(),
+        progress_.history.requests.push_back({.request_id = base::new_uuid(),
             .lesson_id = id,
             .kind = pick_random({grant, revoke, reset}),
             .requested_at = now_});
@@ -290,13 +291,13 @@ private:
         entitlement.slice = pick_random<std::string>({"shop", "guest-list"});
         entitlement.follows_unlock_rules = *rc::gen::arbitrary<bool>();
         if (entitlement.lesson_id == 0 || *rc::gen::arbitrary<bool>()) {
-            done_.entitlements.push_back(std::move(entitlement));
+            progress_.entitlements.push_back(std::move(entitlement));
             return;
         }
         for (const auto& l : structure_)
             if (l.module_id == structure_[static_cast<std::size_t>(id - 1)].module_id) {
                 entitlement.lesson_id = l.id;
-                done_.entitlements.push_back(entitlement);
+                progress_.entitlements.push_back(entitlement);
             }
     }
 
@@ -313,8 +314,8 @@ private:
             courses::rule_kind::after_days, courses::rule_kind::manual});
         if (rule.rule == courses::rule_kind::after_days)
             rule.days = *rc::gen::inRange(0, 4);
-        const auto params = *rc::gen::inRange(0, 4) == 0 ? std::nullopt : std::optional(rule);
-        rules_ = web_gateway::replace_rule(std::move(rules_), rule.scope, rule.scope_id, params);
+        const auto new_rule = *rc::gen::inRange(0, 4) == 0 ? std::nullopt : std::optional(rule);
+        rules_ = web_gateway::replace_rule(std::move(rules_), rule.scope, rule.scope_id, new_rule);
     }
 
     void run_grant_worker(bool until_nothing_is_due)
@@ -326,9 +327,9 @@ private:
         student.account.stepik_user_id = trail_student_.stepik_user_id;
         student.account.has_code = trail_student_.has_code;
         student.account.boom_code_version = trail_student_.has_code ? 1 : 0;
-        student.progress[course_.id] = done_;
+        student.progress[course_.id] = progress_;
         boomstream_.run_worker(settings_, now_, until_nothing_is_due);
-        done_.history = boomstream_.history();
+        progress_.history = boomstream_.history();
         has_caught_up_ = until_nothing_is_due;
     }
 
@@ -346,15 +347,15 @@ private:
     {
         courses::student_course out;
         out.course = course_;
-        if (done_.enrolled) {
+        if (progress_.enrolled) {
             auto& enrollment = out.enrollment.emplace();
-            enrollment.joined_at = done_.enrolled->joined_at;
-            enrollment.is_teacher = done_.enrolled->is_teacher;
-            if (done_.enrolled->has_left)
+            enrollment.joined_at = progress_.enrolled->joined_at;
+            enrollment.is_teacher = progress_.enrolled->is_teacher;
+            if (progress_.enrolled->has_left)
                 enrollment.left_at = now_;
         }
-        out.entitlements = done_.entitlements;
-        out.own_end = done_.own_end;
+        out.entitlements = progress_.entitlements;
+        out.own_end = progress_.own_end;
         out.reading.emplace();
         const auto syllabus = std::make_shared<courses::syllabus>();
         for (const auto& lesson : structure_) {
@@ -363,7 +364,7 @@ private:
                 if (m.lesson_id == lesson.id)
                     syllabus->lessons.back().media.push_back(m);
             auto& lesson_facts = out.lessons.emplace_back();
-            if (done_.passed.contains(lesson.id))
+            if (progress_.passed.contains(lesson.id))
                 lesson_facts.progress.emplace().passed = true;
             for (const auto& [key, held] : boomstream_.student.grants)
                 if (held.lesson_id == lesson.id) {
@@ -377,7 +378,7 @@ private:
         }
         syllabus->terms = unlock_conditions_of(structure_, rules_, media_);
         out.syllabus = syllabus;
-        out.held = courses::replay_unlocks(done_.history, {});
+        out.held = courses::replay_unlocks(progress_.history, {});
         return out;
     }
 
@@ -404,9 +405,9 @@ private:
     lesson_ids shown_as_unlocked() const
     {
         return visible_lessons_matching([](const courses::visible_lesson& lesson) {
-            const bool why_reports_unlocked = stage_of(lesson.trail) == courses::stage::open;
-            RC_ASSERT(why_reports_unlocked == (lesson.state == courses::display_state::open));
-            return why_reports_unlocked;
+            const bool is_explained_as_unlocked = stage_of(lesson.trail) == courses::stage::open;
+            RC_ASSERT(is_explained_as_unlocked == (lesson.state == courses::display_state::open));
+            return is_explained_as_unlocked;
         });
     }
 
@@ -416,10 +417,10 @@ private:
         const auto closed = unlock_conditions_of(
             structure_, {{courses::rule_scope::course, 7, courses::rule_kind::manual, {}}}, media_);
         const auto open = unlock_conditions_of(structure_, rules_, media_);
-        const auto who = student_status_of(trail_student_, student_course_state());
-        const auto gains = web_gateway::newly_unlocked_lessons(course_, closed, open, who, now_);
+        const auto status = student_status_of(trail_student_, student_course_state());
+        const auto gains = web_gateway::newly_unlocked_lessons(course_, closed, open, status, now_);
         lesson_ids out(gains.begin(), gains.end());
-        const auto before = evaluate_access(course_, closed, who, now_); // stays open under any rule
+        const auto before = evaluate_access(course_, closed, status, now_); // stays open under any rule
         for (std::size_t i = 0; i < before.size(); ++i)
             if (before[i].open)
                 out.insert(closed[i].lesson_id);
@@ -433,7 +434,7 @@ private:
     std::vector<courses::access_rule> rules_;
     courses::trail_student trail_student_;
     boomstream_grant::course_settings settings_;
-    boomstream_grant::course_progress done_;
+    boomstream_grant::course_progress progress_;
     verdicts::in_memory_boomstream boomstream_;
     bool has_caught_up_ = false;
 };

@@ -132,11 +132,11 @@ def enable_ctl(system):
         json.dump({"pid": os.getpid(), "program": str(system.ctl_program), "environment": system.ctl_settings()}, file)
 
 
-def print_links(system, entrance, pages):
+def print_links(system, links_url, pages):
     text = re.sub(r"(.*) \[([a-z-]+)\]\n", lambda line: f"{line[1]}\n" if line[2] in system.modules else "", ALL_LINKS)
     print_line(
         text.format(
-            entrance=entrance,
+            entrance=links_url,
             sandbox=system.resolve_placeholder("url", "sandbox"),
             site=system.resolve_placeholder("url", "web-gateway"),
             mailbox=system.mailbox,
@@ -177,11 +177,11 @@ def read_modules():
     """The programs check MODULES, too, but only after minutes of building."""
     try:
         return services.enabled_modules(os.environ.get("MODULES", "all"))
-    except ValueError as why:
-        raise DemoError(f"MODULES: {why}") from None
+    except ValueError as error:
+        raise DemoError(f"MODULES: {error}") from None
 
 
-def run(once, started):
+def run(exits_after_first_grants, cleanup):
     started_at = time.monotonic()
     modules = read_modules()
     FOLDER.mkdir(parents=True, exist_ok=True)
@@ -191,19 +191,19 @@ def run(once, started):
     LOGS.mkdir()
     check_disk_space()
     build = Build([*CORE_PROGRAMS, "coursegate-ctl"], LOGS / "build.log")
-    started.callback(build.stop)
+    cleanup.callback(build.stop)
     with step(f"building the core (first build: about 3 minutes on two cores); log: {build.log}", build.progress):
         install("run")
         build.wait()
-    if not once:
+    if not exits_after_first_grants:
         others = [name for name in services.programs_with(modules) if name not in CORE_PROGRAMS]
         build = Build(others, LOGS / "build-modules.log")
-        started.callback(build.stop)
+        cleanup.callback(build.stop)
 
     system = System(PROGRAMS, FOLDER, LOGS, modules)
-    started.callback(start_cleanup_guard(lock, system).communicate)  # closes the pipe and waits
-    started.callback(system.stop_daemons)
-    started.callback(CTL.unlink, missing_ok=True)
+    cleanup.callback(start_cleanup_guard(lock, system).communicate)  # closes the pipe and waits
+    cleanup.callback(system.stop_daemons)
+    cleanup.callback(CTL.unlink, missing_ok=True)
     with step(f"starting PostgreSQL and RabbitMQ under {system.servers_folder}"):
         system.start_servers()
     with step("creating the database: schemas, logins, queues"):
@@ -214,16 +214,16 @@ def run(once, started):
     with step("connecting the sample course, whose students pass their first lessons"):
         if system.ctl("demo", "--no-modules", "--language", say.code):
             raise DemoError(f"the first grants were not confirmed; logs are in {LOGS}")
-    if once:
+    if exits_after_first_grants:
         return
 
     with step("adding a second course and a month of history"):
         set_up_school(system)
         history = add_history(system)
     pages = {}
-    entrance = serve_links(system, pages)
+    links_url = serve_links(system, pages)
     enable_ctl(system)
-    print_line(FIRST_LINKS.format(entrance=entrance))
+    print_line(FIRST_LINKS.format(entrance=links_url))
     supervisor = Supervisor(system)
     supervisor.poll()
     with step(f"building the other daemons; log: {build.log}", build.progress):
@@ -233,15 +233,15 @@ def run(once, started):
     print_line(f"everything is up after {time.monotonic() - started_at:.0f} s")
     supervisor.mute()  # the past orders are about to unlock their videos
     try:
-        pages.update(seed_modules(system, history, started))
-    except (Refused, OSError) as why:
-        raise DemoError(f"could not add the sample content: {why}") from None
-    print_links(system, entrance, pages)
+        pages.update(seed_modules(system, history, cleanup))
+    except (Refused, OSError) as error:
+        raise DemoError(f"could not add the sample content: {error}") from None
+    print_links(system, links_url, pages)
     FaultDrill(system, supervisor)
     supervisor.run_forever()
 
 
-def main(once):
+def main(exits_after_first_grants):
     received = [
         signal.SIGINT,
         signal.SIGTERM,
@@ -250,17 +250,17 @@ def main(once):
         received.append(signal.SIGHUP)
     for number in received:
         signal.signal(number, stop)
-    with contextlib.ExitStack() as started:
+    with contextlib.ExitStack() as cleanup:
         try:
-            run(once, started)
+            run(exits_after_first_grants, cleanup)
             return 0
         except Stopped:
             print_line("\nstopping …")
-            return 130 if once else 0  # asked for the first grants, and did not see them
-        except DemoError as why:
-            print_line(f"demo: {why}", sys.stderr)
-        except OSError as why:  # disk full, or no write permission
-            print_line(f"demo: {why.strerror}: {why.filename or FOLDER}", sys.stderr)
+            return 130 if exits_after_first_grants else 0  # asked for the first grants, and did not see them
+        except DemoError as error:
+            print_line(f"demo: {error}", sys.stderr)
+        except OSError as error:  # disk full, or no write permission
+            print_line(f"demo: {error.strerror}: {error.filename or FOLDER}", sys.stderr)
         finally:
             for number in received:  # a second Ctrl-C changes nothing: all of this ends by itself
                 signal.signal(number, signal.SIG_IGN)

@@ -115,31 +115,33 @@ def restore_channels(system):
         if name in ("telegram_chat_per_second", "telegram_group_per_minute")
     }
     system.control("PUT", "settings", dict.fromkeys(limits, 0))
-    there = {chat["id"] for chat in system.control("GET", "telegram/chats")["chats"]}
-    for c in (c for c in query_rows(system, CHANNELS_QUERY) if c["chat_id"] not in there):
-        for person in (c["added_by"], *c["people"]):
+    existing = {chat["id"] for chat in system.control("GET", "telegram/chats")["chats"]}
+    for channel in (channel for channel in query_rows(system, CHANNELS_QUERY) if channel["chat_id"] not in existing):
+        for person in (channel["added_by"], *channel["people"]):
             system.control("POST", "telegram/users", {"user": person})
         path = add_chat(
             system,
-            [right for column, right in RIGHTS.items() if c[column]],
-            id=c["chat_id"],
-            user=c["added_by"],
-            title=c["title"],
-            kind="channel" if c["kind"] == "channel" else "supergroup",
-            username=c["username"] or "",
-            people=c["people"],
+            [right for column, right in RIGHTS.items() if channel[column]],
+            id=channel["chat_id"],
+            user=channel["added_by"],
+            title=channel["title"],
+            kind="channel" if channel["kind"] == "channel" else "supergroup",
+            username=channel["username"] or "",
+            people=channel["people"],
         )
-        if c["invite_link"] and c["can_invite"]:
-            system.control("POST", f"{path}/links", {"by": BOT, "link": c["invite_link"], "creates_join_request": True})
+        if channel["invite_link"] and channel["can_invite"]:
+            system.control(
+                "POST", f"{path}/links", {"by": BOT, "link": channel["invite_link"], "creates_join_request": True}
+            )
         last = len(system.control("GET", path)["messages"])
-        for post in c["posts"]:
+        for post in channel["posts"]:
             for gap in range(last + 1, post["id"]):  # later edits name the post by its id
                 system.control("POST", f"{path}/posts", {"text": "…"})
                 system.control("DELETE", f"{path}/posts/{gap}")
             call(
                 "POST",
                 f"{system.resolve_placeholder('url', 'sandbox')}/bot{BOT_TOKEN}/sendMessage",
-                {**post["body"], "chat_id": c["chat_id"]},
+                {**post["body"], "chat_id": channel["chat_id"]},
             )
             last = post["id"]
     system.control("PUT", "settings", limits)

@@ -15,7 +15,7 @@ DEMO_STUDENT_ID_BASE = 10**12  # above: the students of `coursegate-ctl demo`, w
 
 
 class FaultDrill:
-    """The `at` object of game_day.py."""
+    """The `system` object of game_day.py."""
 
     prefix = "coursegate"
 
@@ -48,17 +48,17 @@ class FaultDrill:
         self.page = {"is_enabled": True, "sabotages": [], "status_page": self.page["status_page"]}
         students = threading.Thread(target=self.simulate_students, daemon=True)
         students.start()
-        for name, sabotage in COMMON_SCENARIOS.items():
-            now = {"what": name}
-            self.page["sabotages"].append(now)
+        for name, scenario in COMMON_SCENARIOS.items():
+            row = {"what": name}
+            self.page["sabotages"].append(row)
             self.show()
             try:
-                steps = run_fault_scenario(sabotage, self)
-                now.update(noticed_after=round(next(steps)), said=self.findings[sabotage.page.lower()])
+                steps = run_fault_scenario(scenario, self)
+                row.update(noticed_after=round(next(steps)), said=self.findings[scenario.page.lower()])
                 self.show()
-                now["healed_after"] = round(next(steps))
+                row["healed_after"] = round(next(steps))
             except (DemoError, subprocess.SubprocessError):
-                now["is_over"] = True
+                row["is_over"] = True
         self.page["is_enabled"] = False
         students.join()
         try:
@@ -99,8 +99,8 @@ class FaultDrill:
         }
 
     # ---- alerts
-    def is_alert_firing(self, one):
-        asked = subprocess.run(
+    def is_alert_firing(self, scenario):
+        doctor = subprocess.run(
             [self.system.ctl_program, "doctor", "--json"],
             env={**os.environ, **self.system.ctl_settings()},
             capture_output=True,
@@ -108,12 +108,12 @@ class FaultDrill:
         )
         self.findings = {
             f["runbook"].split("#")[1]: f["message"]
-            for f in json.loads(asked.stdout)["findings"]
-            if one.about in f["message"]
+            for f in json.loads(doctor.stdout)["findings"]
+            if scenario.about in f["message"]
         }
-        return one.page.lower() in self.findings
+        return scenario.page.lower() in self.findings
 
-    def eventually(self, limit, what, probe):
+    def eventually(self, limit, expectation, probe):
         ends_at = time.monotonic() + limit
         while time.monotonic() < ends_at:
             try:
@@ -122,7 +122,7 @@ class FaultDrill:
             except DemoError:  # the database is down
                 pass
             time.sleep(0.3)
-        raise DemoError(f"timed out after {limit} s: {what}")
+        raise DemoError(f"timed out after {limit} s: {expectation}")
 
     # ---- fault injection
     def signal(self, name, number):

@@ -18,14 +18,14 @@ DROP_OUT = {"nested-loops": 0.3, "recursion": 0.4, "join": 0.3}  # the share who
 Enrolment = collections.namedtuple("Enrolment", "course person times")
 
 
-def simulate_student(course, joined_at, now, chance):
+def simulate_student(course, joined_at, now, rng):
     """Nobody finishes a course here, so Maria is the only graduate."""
-    times, pace = [joined_at], chance.uniform(0.6, 2.2)
+    times, pace = [joined_at], rng.uniform(0.6, 2.2)
     for lesson in course.lessons[1:-1]:
-        at = times[-1] + DAY * pace * chance.uniform(0.1, 1.9)
-        if at.weekday() >= 5 and chance.random() < 0.4:
+        at = times[-1] + DAY * pace * rng.uniform(0.1, 1.9)
+        if at.weekday() >= 5 and rng.random() < 0.4:
             at += 2 * DAY
-        if at > now or chance.random() < DROP_OUT.get(lesson.poster, 0.04):
+        if at > now or rng.random() < DROP_OUT.get(lesson.poster, 0.04):
             break
         times.append(at)
     return times

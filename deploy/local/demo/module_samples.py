@@ -123,7 +123,7 @@ def start_live_lesson(system, product):
     return Lesson({**os.environ, **settings}, system.logs / "demo-stream.log", chat)
 
 
-def seed_modules(system, history, started):
+def seed_modules(system, history, cleanup):
     """Adds the sample data of the enabled modules. Returns {name: a function that gives the path} of their pages."""
     pages = {}
     if "billing" in system.modules:
@@ -151,7 +151,7 @@ def seed_modules(system, history, started):
     if "stage" in system.modules:
         with step("starting a webinar"):
             lesson = start_live_lesson(system, products[PYTHON.id])
-            started.callback(lesson.stop)
+            cleanup.callback(lesson.stop)
             if not lesson.has_begun.wait(120):
                 raise DemoError(f"the webinar was not published; see {system.logs / 'demo-stream.log'}")
         pages.update(live=lambda: f"/live/{lesson.show_id}", studio=lambda: f"/admin/events/{lesson.show_id}/live")

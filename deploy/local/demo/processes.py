@@ -16,24 +16,26 @@ class DemoError(Exception):
     """A fatal error whose message is shown to the user."""
 
 
-def print_line(text, where=None):
+def print_line(text, file=None):
     try:
-        print(text, file=where, flush=True)
+        print(text, file=file, flush=True)
     except OSError:  # the terminal or the pipe was closed
         sys.stdout = sys.stderr = open(os.devnull, "w", encoding="ascii")
         os.kill(os.getpid(), signal.SIGTERM)
 
 
 @contextlib.contextmanager
-def step(what, progress=lambda: ""):
+def step(title, progress=lambda: ""):
     """Prints a step's title, then its progress every few seconds. `progress()` returns a short status text."""
     started_at, ended = time.monotonic(), threading.Event()
 
     def repeat():
         while not ended.wait(8):
-            print_line(f"  … {time.monotonic() - started_at:.0f} s{': ' + far if (far := progress()) else ''}")
+            print_line(
+                f"  … {time.monotonic() - started_at:.0f} s{': ' + status_text if (status_text := progress()) else ''}"
+            )
 
-    print_line(what)
+    print_line(title)
     threading.Thread(target=repeat, daemon=True).start()
     try:
         yield
@@ -41,25 +43,28 @@ def step(what, progress=lambda: ""):
         ended.set()
 
 
-def wait_for(what, probe, interval=0.1):
+def wait_for(title, probe, interval=0.1):
     deadline = time.monotonic() + 300
     while not (found := probe()):
         if time.monotonic() > deadline:
-            raise DemoError(f"{what} timed out after five minutes")
+            raise DemoError(f"{title} timed out after five minutes")
         time.sleep(interval)
     return found
 
 
-def spawn_process(words, **how):
+def spawn_process(command, **options):
     """Starts a child in its own session, so that only we handle Ctrl-C. It gets SIGTERM when we die for any reason."""
     return subprocess.Popen(
-        ["setpriv", "--pdeathsig", "TERM", *map(str, words)], stdin=subprocess.DEVNULL, start_new_session=True, **how
+        ["setpriv", "--pdeathsig", "TERM", *map(str, command)],
+        stdin=subprocess.DEVNULL,
+        start_new_session=True,
+        **options,
     )
 
 
-def run_process(words, **how):
+def run_process(command, **options):
     """Runs a child and returns its exit code. If interrupted, stops the child first."""
-    process = spawn_process(words, **how)
+    process = spawn_process(command, **options)
     try:
         return process.wait()
     finally:
@@ -68,11 +73,11 @@ def run_process(words, **how):
             process.wait()
 
 
-names = []
+reservations = []
 
 
 def reserve_port(wanted):
-    """Reserves the first free port from `pending` on. Two demos may search at once, and a restarting daemon briefly
+    """Reserves the first free port from `wanted` on. Two demos may search at once, and a restarting daemon briefly
     frees its port. So each port also has a named socket, which one process holds until it exits."""
     for port in range(wanted, wanted + 200):
         name, listener = socket.socket(socket.AF_UNIX), socket.socket()
@@ -85,7 +90,7 @@ def reserve_port(wanted):
             except (OSError, OverflowError):
                 name.close()
                 continue
-        names.append(name)
+        reservations.append(name)
         return port
     raise DemoError(f"no port from {wanted} to {wanted + 199} is free, or this user may use none of them")
 

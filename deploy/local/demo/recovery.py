@@ -32,10 +32,10 @@ def psql(system, *args):
 
 
 def query_rows(system, query, course=COURSE):
-    asked = psql(system, "-c", f"select coalesce(json_agg(t), '[]') from ({query.format(course=course)}) t")
-    if asked.returncode:
-        raise DemoError(f"the database is not responding: {asked.stderr.strip()}")
-    return json.loads(asked.stdout)
+    result = psql(system, "-c", f"select coalesce(json_agg(t), '[]') from ({query.format(course=course)}) t")
+    if result.returncode:
+        raise DemoError(f"the database is not responding: {result.stderr.strip()}")
+    return json.loads(result.stdout)
 
 
 def run_script(system, *files, **variables):

@@ -16,7 +16,7 @@ class Supervisor:
         self.system = system
         self.watch = None  # prints each grant
         self.keeper = None  # restores lost exchanges and queues
-        self.coming = []  # daemons that were started again and are not ready yet
+        self.restarting = []  # daemons that were started again and are not ready yet
         self.count_until = 0  # deadline for the final count of losses; 0: already reported
 
     def run_forever(self):
@@ -27,7 +27,7 @@ class Supervisor:
     def poll(self):
         self.check_servers()
         self.check_daemons()
-        if self.count_until and not self.coming:
+        if self.count_until and not self.restarting:
             self.report_losses()
         if self.keeper is None or self.keeper.poll() is not None:
             with open(self.system.logs / "keep-queues.log", "ab") as log:
@@ -73,11 +73,11 @@ class Supervisor:
                 if daemon.name == "sandbox":
                     self.signal_stepik_sync(signal.SIGSTOP)
                 daemon.start()
-                self.coming = [*(d for d in self.coming if d is not daemon), daemon]
-        for daemon in [d for d in self.coming if d.is_ready()]:
+                self.restarting = [*(d for d in self.restarting if d is not daemon), daemon]
+        for daemon in [d for d in self.restarting if d.is_ready()]:
             if daemon.name == "sandbox" and not self.try_restore_sandbox():
                 continue
-            self.coming.remove(daemon)
+            self.restarting.remove(daemon)
             print_line(f"{daemon.name} is ready after {daemon.age():.1f} s")
             self.count_until = time.monotonic() + RECOVERY_TIMEOUT
 
@@ -85,29 +85,29 @@ class Supervisor:
         try:
             students, passes = recovery.restore_sandbox(self.system)
             restore_channels(self.system)
-        except DemoError as why:  # our side is down too; retry soon
-            if next(d for d in self.coming if d.name == "sandbox").age() < RECOVERY_TIMEOUT:
+        except DemoError as error:  # our side is down too; retry soon
+            if next(d for d in self.restarting if d.name == "sandbox").age() < RECOVERY_TIMEOUT:
                 return False
             self.signal_stepik_sync(signal.SIGCONT)
-            print_line(f"the sandbox lost its state, which could not be restored: {why}")
+            print_line(f"the sandbox lost its state, which could not be restored: {error}")
             return True
         self.signal_stepik_sync(signal.SIGCONT)
         print_line(f"the sandbox lost its state; restored {students} students with {passes} passed lessons")
         return True
 
-    def signal_stepik_sync(self, how):
+    def signal_stepik_sync(self, number):
         """A briefly empty gradebook would mark all students as having left."""
         for daemon in self.system.daemons:
             if daemon.name == "stepik-sync":
-                daemon.process.send_signal(how)
+                daemon.process.send_signal(number)
 
     def report_losses(self):
         is_last = time.monotonic() > self.count_until
         try:
             passed, missing, twice = recovery.count_lost_grants(self.system)
-        except DemoError as why:
+        except DemoError as error:
             if is_last:
-                print_line(f"could not check for lost grants: {why}")
+                print_line(f"could not check for lost grants: {error}")
                 self.count_until = 0
             return
         if is_last or not missing:

@@ -128,8 +128,8 @@ class System:
             "SANDBOX_URL": self.resolve_placeholder("url", "sandbox"),
         }
 
-    def ctl(self, *args, **how):
-        return run_process([self.ctl_program, *args], env={**os.environ, **self.ctl_settings()}, **how)
+    def ctl(self, *args, **options):
+        return run_process([self.ctl_program, *args], env={**os.environ, **self.ctl_settings()}, **options)
 
     def run_servers(self, verb, *args):
         if run_process([self.servers_program, verb, self.servers_folder, *args]):
@@ -210,8 +210,8 @@ class System:
         for daemon in new:
             while not daemon.is_ready():
                 if daemon.has_ended() or daemon.age() > 60:
-                    how = daemon.describe_exit() if daemon.has_ended() else "is not ready after 60 s"
-                    raise DemoError(f"{daemon.name} {how}. {daemon.log_tail()}")
+                    failure = daemon.describe_exit() if daemon.has_ended() else "is not ready after 60 s"
+                    raise DemoError(f"{daemon.name} {failure}. {daemon.log_tail()}")
                 time.sleep(0.05)
 
     def describe_pending(self):

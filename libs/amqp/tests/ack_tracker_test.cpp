@@ -25,6 +25,21 @@ namespace {
 
 using commands = std::vector<ack_tracker::command>;
 
+ack_tracker::command ack_one(std::uint64_t tag)
+{
+    return {.tag = tag, .multiple = false, .requeue = false};
+}
+
+ack_tracker::command ack_up_to(std::uint64_t tag)
+{
+    return {.tag = tag, .multiple = true, .requeue = false};
+}
+
+ack_tracker::command requeue_one(std::uint64_t tag)
+{
+    return {.tag = tag, .multiple = false, .requeue = true};
+}
+
 ack_tracker tracker_with_deliveries(int count)
 {
     ack_tracker tracker;
@@ -39,50 +54,50 @@ TEST_CASE("messages done in order are acked together")
 {
     auto tracker = tracker_with_deliveries(5);
     for (const int tag : {1, 2, 3})
-        tracker.settle(static_cast<std::uint64_t>(tag), false);
-    CHECK(tracker.take_commands() == commands{{3, true, false}});
+        tracker.settle(static_cast<std::uint64_t>(tag), /*requeue=*/false);
+    CHECK(tracker.take_commands() == commands{ack_up_to(3)});
     CHECK(tracker.take_commands().empty());
-    tracker.settle(4, false);
-    CHECK(tracker.take_commands() == commands{{4, false, false}});
+    tracker.settle(4, /*requeue=*/false);
+    CHECK(tracker.take_commands() == commands{ack_one(4)});
     CHECK(tracker.unsettled_count() == 1);
 }
 
 TEST_CASE("a slow handler is never acked by the faster ones behind it, and does not hold them up")
 {
     auto tracker = tracker_with_deliveries(4);
-    tracker.settle(3, false);
-    tracker.settle(2, false);
-    CHECK(tracker.take_commands() == commands{{2, false, false}, {3, false, false}});
-    tracker.settle(1, false);
-    CHECK(tracker.take_commands() == commands{{1, false, false}});
-    tracker.settle(4, false);
-    CHECK(tracker.take_commands() == commands{{4, false, false}});
+    tracker.settle(3, /*requeue=*/false);
+    tracker.settle(2, /*requeue=*/false);
+    CHECK(tracker.take_commands() == commands{ack_one(2), ack_one(3)});
+    tracker.settle(1, /*requeue=*/false);
+    CHECK(tracker.take_commands() == commands{ack_one(1)});
+    tracker.settle(4, /*requeue=*/false);
+    CHECK(tracker.take_commands() == commands{ack_one(4)});
 }
 
 TEST_CASE("a requeued message is not acked with its neighbours")
 {
     auto tracker = tracker_with_deliveries(4);
-    tracker.settle(1, false);
-    tracker.settle(2, true);
-    tracker.settle(3, false);
-    CHECK(tracker.take_commands() == commands{{2, false, true}, {3, true, false}});
+    tracker.settle(1, /*requeue=*/false);
+    tracker.settle(2, /*requeue=*/true);
+    tracker.settle(3, /*requeue=*/false);
+    CHECK(tracker.take_commands() == commands{requeue_one(2), ack_up_to(3)});
     CHECK(tracker.unsettled_count() == 1);
 }
 
 TEST_CASE("settling twice, or a tag of another connection, does nothing")
 {
     auto tracker = tracker_with_deliveries(2);
-    tracker.settle(1, false);
-    tracker.settle(1, true);
-    tracker.settle(77, false);
-    tracker.settle(0, false);
-    CHECK(tracker.take_commands() == commands{{1, false, false}});
+    tracker.settle(1, /*requeue=*/false);
+    tracker.settle(1, /*requeue=*/true);
+    tracker.settle(77, /*requeue=*/false);
+    tracker.settle(0, /*requeue=*/false);
+    CHECK(tracker.take_commands() == commands{ack_one(1)});
     tracker.clear();
-    tracker.settle(2, false);
+    tracker.settle(2, /*requeue=*/false);
     CHECK(tracker.take_commands().empty());
     tracker.record_delivery(1);
-    tracker.settle(1, false);
-    CHECK(tracker.take_commands() == commands{{1, false, false}});
+    tracker.settle(1, /*requeue=*/false);
+    CHECK(tracker.take_commands() == commands{ack_one(1)});
 }
 
 // Models the broker: which tags a sequence of commands acks.

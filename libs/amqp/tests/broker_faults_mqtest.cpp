@@ -29,7 +29,8 @@ TEST_CASE("publisher and consumer fail over to the next address when a node goes
         first.set_refusing(true);
         first.reset_connections();
         const bool moved = co_await testkit::eventually_async(20s, [&] {
-            return second.open_connections() == 2 && fixture.in->check().ok && fixture.out->check().ok;
+            return second.open_connections() == 2 && fixture.consumer->check().ok &&
+                   fixture.publisher->check().ok;
         });
         CHECK(moved);
         co_await fixture.publish(make_messages(4, 3));
@@ -91,7 +92,7 @@ TEST_CASE("repeated disconnects lose no event and dead-letter none")
                     else
                         proxy.cut_after_received(100); // with confirms in flight
                 }
-                const auto outcomes = co_await fixture.out->publish(batch);
+                const auto outcomes = co_await fixture.publisher->publish(batch);
                 std::vector<events::outgoing> left;
                 for (std::size_t n = 0; n < all.size(); ++n)
                     if (n >= outcomes.size() || outcomes[n] != events::delivery::confirmed)
@@ -126,13 +127,13 @@ TEST_CASE("a message held by a slow handler over a cut connection is not acked t
     testkit::tcp_proxy proxy{fixture.broker.url()};
     fixture.settings = via_proxy(proxy, fixture.settings);
     int begun = 0;
-    bool open = false;
+    bool may_finish = false;
     bool redelivered = false;
     fixture.set_handler(
         [&](const events::lesson_passed&, events::message_context& context) -> async::task<verdict> {
             ++begun;
             redelivered = redelivered || context.redelivered;
-            co_await testkit::eventually_async(30s, [&] { return open; });
+            co_await testkit::eventually_async(30s, [&] { return may_finish; });
             co_return verdict::ack();
         });
     fixture.run([&]() -> async::task<void> {
@@ -143,9 +144,9 @@ TEST_CASE("a message held by a slow handler over a cut connection is not acked t
         const bool again = co_await testkit::eventually_async(20s, [&] { return begun == 2; });
         CHECK(again);
         CHECK(redelivered);
-        open = true;
+        may_finish = true;
         const bool settled = co_await testkit::eventually_async(
-            20s, [&] { return fixture.in->check().ok && fixture.depth(fixture.name()) == 0; });
+            20s, [&] { return fixture.consumer->check().ok && fixture.depth(fixture.name()) == 0; });
         CHECK(settled);
     });
     CHECK(fixture.count_waiting() == 0);
@@ -165,16 +166,17 @@ TEST_CASE("with an unresponsive broker, confirms time out as unknown, and work r
         proxy.pause();
         const auto began = std::chrono::steady_clock::now();
         auto lost = make_messages(2, 2);
-        const auto outcomes = co_await fixture.out->publish(lost);
+        const auto outcomes = co_await fixture.publisher->publish(lost);
         const auto took = std::chrono::steady_clock::now() - began;
         CHECK(outcomes == std::vector<events::delivery>(2, events::delivery::unknown));
         CHECK(took >= 4900ms);
         CHECK(took < 50s);
         const bool noticed =
-            co_await testkit::eventually_async(30s, [&] { return !fixture.out->check().ok; });
+            co_await testkit::eventually_async(30s, [&] { return !fixture.publisher->check().ok; });
         CHECK(noticed);
         proxy.resume();
-        const bool back = co_await testkit::eventually_async(30s, [&] { return fixture.out->check().ok; });
+        const bool back =
+            co_await testkit::eventually_async(30s, [&] { return fixture.publisher->check().ok; });
         CHECK(back);
         co_await fixture.publish(lost);
     };

@@ -24,15 +24,15 @@ TEST_CASE("a multiple confirm settles all messages up to its tag, once")
     CHECK(window.push("b") == 2);
     CHECK(window.push("c") == 3);
     collected received;
-    window.settle(2, false, [&](std::string& s) { received(s); });
+    window.settle(2, /*multiple=*/false, [&](std::string& s) { received(s); });
     CHECK(received.all == "b");
     CHECK(window.size() == 2);
     CHECK(window.oldest() == "a");
-    window.settle(3, true, [&](std::string& s) { received(s); });
+    window.settle(3, /*multiple=*/true, [&](std::string& s) { received(s); });
     CHECK(received.all == "bac");
     CHECK(window.empty());
-    window.settle(3, true, [&](std::string& s) { received(s); });
-    window.settle(99, false, [&](std::string& s) { received(s); });
+    window.settle(3, /*multiple=*/true, [&](std::string& s) { received(s); });
+    window.settle(99, /*multiple=*/false, [&](std::string& s) { received(s); });
     CHECK(received.all == "bac");
     CHECK(window.push("d") == 4);
 }
@@ -45,7 +45,7 @@ TEST_CASE("the window is full at its limit, and also behind one message that is 
     CHECK(window.full());
     const auto ignore = [](std::string&) {};
     for (std::uint64_t tag = 2; !window.full() || window.size() >= 2; ++tag) {
-        window.settle(tag, false, ignore);
+        window.settle(tag, /*multiple=*/false, ignore);
         if (window.full())
             break;
         window.push("x");
@@ -60,7 +60,7 @@ TEST_CASE("after a lost connection every open message is released and tags resta
     window.push("a");
     window.push("b");
     window.push("c");
-    window.settle(2, false, [](std::string&) {});
+    window.settle(2, /*multiple=*/false, [](std::string&) {});
     collected received;
     window.clear([&](std::string& s) { received(s); });
     CHECK(received.all == "ac");

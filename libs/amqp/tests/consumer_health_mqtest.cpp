@@ -18,18 +18,18 @@ TEST_CASE("a deleted queue or exchange fails the health check, and consuming res
     });
     fixture.run([&]() -> async::task<void> {
         co_await fixture.publish(make_messages(1, 2));
-        const bool works =
-            co_await testkit::eventually_async(20s, [&] { return handled == 2 && fixture.in->check().ok; });
+        const bool works = co_await testkit::eventually_async(
+            20s, [&] { return handled == 2 && fixture.consumer->check().ok; });
         CHECK(works);
         delete_topology(fixture.settings, fixture.declared_topology); // the worst that a tidy operator can do
         const bool reported =
-            co_await testkit::eventually_async(10s, [&] { return !fixture.in->check().ok; });
+            co_await testkit::eventually_async(10s, [&] { return !fixture.consumer->check().ok; });
         CHECK(reported);
-        CHECK_THAT(fixture.in->check().detail, Catch::Contains("does not exist in RabbitMQ"));
+        CHECK_THAT(fixture.consumer->check().detail, Catch::Contains("does not exist in RabbitMQ"));
 
         declare_topology(fixture.settings, fixture.declared_topology);
         const bool again = co_await testkit::eventually_async(
-            30s, [&] { return fixture.in->check().ok && fixture.out->check().ok; });
+            30s, [&] { return fixture.consumer->check().ok && fixture.publisher->check().ok; });
         CHECK(again);
         handled = 0;
         // A quorum queue that was declared a moment ago may have no leader yet and refuse what comes.
@@ -37,7 +37,7 @@ TEST_CASE("a deleted queue or exchange fails the health check, and consuming res
         std::vector<events::delivery> outcome{events::delivery::refused};
         const auto until = std::chrono::steady_clock::now() + 30s;
         while (outcome[0] != events::delivery::confirmed && std::chrono::steady_clock::now() < until)
-            outcome = co_await fixture.out->publish(event);
+            outcome = co_await fixture.publisher->publish(event);
         CHECK(outcome[0] == events::delivery::confirmed);
         const bool consumed = co_await testkit::eventually_async(20s, [&] { return handled >= 1; });
         CHECK(consumed);
@@ -56,14 +56,14 @@ TEST_CASE("probes prove that the queue works, and never reach a handler or stay 
         });
     fixture.run([&]() -> async::task<void> {
         const bool probed = co_await testkit::eventually_async(
-            20s, [&] { return fixture.in->check().last_work.has_value(); });
+            20s, [&] { return fixture.consumer->check().last_work.has_value(); });
         CHECK(probed);
         // Well beyond three intervals without any event: the probes keep it ready.
-        const auto first = *fixture.in->check().last_work;
+        const auto first = *fixture.consumer->check().last_work;
         const bool later = co_await testkit::eventually_async(
-            20s, [&] { return *fixture.in->check().last_work - first > 4s; });
+            20s, [&] { return *fixture.consumer->check().last_work - first > 4s; });
         CHECK(later);
-        CHECK(fixture.in->check().ok);
+        CHECK(fixture.consumer->check().ok);
     });
     CHECK(handled == 0);
     CHECK(testkit::eventually(30s, [&] { return fixture.count_waiting() == 0; }));
@@ -72,40 +72,42 @@ TEST_CASE("probes prove that the queue works, and never reach a handler or stay 
 
 TEST_CASE("a queue whose handlers all hang is not ready, and ready again when they end")
 {
-    fixture fixture(one_queue(1));
+    fixture fixture(one_queue(/*prefetch=*/1));
     fixture.settings.probe_interval = 1s;
     int begun = 0;
-    bool open = false;
+    bool may_finish = false;
     fixture.set_handler([&](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
         ++begun;
-        co_await testkit::eventually_async(40s, [&] { return open; });
+        co_await testkit::eventually_async(40s, [&] { return may_finish; });
         co_return verdict::ack();
     });
     fixture.run([&]() -> async::task<void> {
-        const bool ready = co_await testkit::eventually_async(30s, [&] { return fixture.in->check().ok; });
+        const bool ready =
+            co_await testkit::eventually_async(30s, [&] { return fixture.consumer->check().ok; });
         CHECK(ready);
         co_await fixture.publish(make_messages(1, 1));
         const bool hangs = co_await testkit::eventually_async(30s, [&] { return begun == 1; });
         CHECK(hangs);
         const bool reported =
-            co_await testkit::eventually_async(30s, [&] { return !fixture.in->check().ok; });
+            co_await testkit::eventually_async(30s, [&] { return !fixture.consumer->check().ok; });
         CHECK(reported);
-        CHECK_THAT(fixture.in->check().detail,
+        CHECK_THAT(fixture.consumer->check().detail,
             Catch::Contains("messages stopped arriving from queue " + fixture.name()));
-        open = true;
-        const bool again = co_await testkit::eventually_async(30s, [&] { return fixture.in->check().ok; });
+        may_finish = true;
+        const bool again =
+            co_await testkit::eventually_async(30s, [&] { return fixture.consumer->check().ok; });
         CHECK(again);
     });
 }
 
 TEST_CASE("a connection alone does not make a consumer ready if its queue was already stuck")
 {
-    fixture fixture(one_queue(1));
+    fixture fixture(one_queue(/*prefetch=*/1));
     bool begun = false;
-    bool open = false;
+    bool may_finish = false;
     fixture.set_handler([&](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
         begun = true;
-        co_await testkit::eventually_async(40s, [&] { return open; });
+        co_await testkit::eventually_async(40s, [&] { return may_finish; });
         co_return verdict::ack();
     });
     const auto waiting = make_messages(1, 1);
@@ -116,11 +118,12 @@ TEST_CASE("a connection alone does not make a consumer ready if its queue was al
     fixture.run([&]() -> async::task<void> {
         const bool hangs = co_await testkit::eventually_async(30s, [&] { return begun; });
         CHECK(hangs);
-        CHECK_FALSE(fixture.in->check().ok);
-        CHECK_THAT(
-            fixture.in->check().detail, Catch::Contains("no messages received from queue " + fixture.name()));
-        open = true;
-        const bool ready = co_await testkit::eventually_async(30s, [&] { return fixture.in->check().ok; });
+        CHECK_FALSE(fixture.consumer->check().ok);
+        CHECK_THAT(fixture.consumer->check().detail,
+            Catch::Contains("no messages received from queue " + fixture.name()));
+        may_finish = true;
+        const bool ready =
+            co_await testkit::eventually_async(30s, [&] { return fixture.consumer->check().ok; });
         CHECK(ready);
     });
 }
@@ -139,7 +142,7 @@ TEST_CASE("a consumer is ready within a moment of its start")
         fixture.run([&]() -> async::task<void> {
             const auto began = std::chrono::steady_clock::now();
             const bool ready =
-                co_await testkit::eventually_async(30s, [&] { return fixture.in->check().ok; });
+                co_await testkit::eventually_async(30s, [&] { return fixture.consumer->check().ok; });
             CHECK(ready);
             took = std::min(took, std::chrono::steady_clock::now() - began);
         });
@@ -150,10 +153,10 @@ TEST_CASE("a consumer is ready within a moment of its start")
 
 TEST_CASE("ready messages are counted per queue")
 {
-    fixture fixture(one_queue(1));
-    bool open = false;
+    fixture fixture(one_queue(/*prefetch=*/1));
+    bool may_finish = false;
     fixture.set_handler([&](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
-        co_await testkit::eventually_async(40s, [&] { return open; });
+        co_await testkit::eventually_async(40s, [&] { return may_finish; });
         co_return verdict::ack();
     });
     for (const auto& message : make_messages(1, 4)) {
@@ -166,7 +169,7 @@ TEST_CASE("ready messages are counted per queue")
     fixture.run([&]() -> async::task<void> {
         const bool sampled = co_await testkit::eventually_async(30s, [&] { return ready.value() >= 3; });
         CHECK(sampled);
-        open = true;
+        may_finish = true;
         const bool done =
             co_await testkit::eventually_async(30s, [&] { return fixture.depth(fixture.name()) == 0; });
         CHECK(done);
@@ -189,15 +192,15 @@ TEST_CASE("the health check reports a broker outage and its recovery")
             return health.detail.find("not connected") != std::string::npos;
         };
         const bool gone = co_await testkit::eventually_async(
-            20s, [&] { return reports(fixture.in->check()) && reports(fixture.out->check()); });
+            20s, [&] { return reports(fixture.consumer->check()) && reports(fixture.publisher->check()); });
         CHECK(gone);
-        CHECK_FALSE(fixture.in->check().ok);
-        CHECK_FALSE(fixture.out->check().ok);
-        const auto outcome = co_await fixture.out->publish(make_messages(1, 1));
+        CHECK_FALSE(fixture.consumer->check().ok);
+        CHECK_FALSE(fixture.publisher->check().ok);
+        const auto outcome = co_await fixture.publisher->publish(make_messages(1, 1));
         CHECK(outcome[0] == events::delivery::unknown);
         proxy.set_refusing(false);
         const bool back = co_await testkit::eventually_async(
-            30s, [&] { return fixture.in->check().ok && fixture.out->check().ok; });
+            30s, [&] { return fixture.consumer->check().ok && fixture.publisher->check().ok; });
         CHECK(back);
         co_await fixture.publish(make_messages(1, 1));
         const bool handled =

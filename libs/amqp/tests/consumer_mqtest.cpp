@@ -38,8 +38,8 @@ TEST_CASE("every message is handled once and acked; the handler learns where it 
         co_await fixture.publish(make_messages(1, 300));
         const bool all = co_await testkit::eventually_async(20s, [&] { return lessons.size() >= 300; });
         CHECK(all);
-        CHECK(fixture.in->check().ok);
-        CHECK(fixture.in->check().last_work.has_value());
+        CHECK(fixture.consumer->check().ok);
+        CHECK(fixture.consumer->check().last_work.has_value());
     });
     std::multiset<std::int64_t> expected;
     for (std::int64_t lesson = 1; lesson <= 300; ++lesson)
@@ -83,14 +83,14 @@ TEST_CASE("an event from an unauthorized login is dead-lettered and reaches no h
 
 TEST_CASE("at most `prefetch` handlers run at once, and that many do")
 {
-    fixture fixture(one_queue(5));
+    fixture fixture(one_queue(/*prefetch=*/5));
     int running = 0;
-    int limit = 0;
+    int max_running = 0;
     int done = 0;
-    bool open = false;
+    bool may_finish = false;
     fixture.set_handler([&](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
-        limit = std::max(limit, ++running);
-        co_await testkit::eventually_async(20s, [&] { return open; });
+        max_running = std::max(max_running, ++running);
+        co_await testkit::eventually_async(20s, [&] { return may_finish; });
         --running;
         ++done;
         co_return verdict::ack();
@@ -99,16 +99,16 @@ TEST_CASE("at most `prefetch` handlers run at once, and that many do")
         co_await fixture.publish(make_messages(1, 12));
         const bool full = co_await testkit::eventually_async(20s, [&] { return running == 5; });
         CHECK(full);
-        open = true;
+        may_finish = true;
         const bool all = co_await testkit::eventually_async(20s, [&] { return done == 12; });
         CHECK(all);
     });
-    CHECK(limit == 5);
+    CHECK(max_running == 5);
 }
 
 TEST_CASE("a retry is delayed and counted, and is dead-lettered with its error history at the retry limit")
 {
-    fixture fixture(one_queue(20, 2));
+    fixture fixture(one_queue(/*prefetch=*/20, /*max_attempts=*/2));
     std::vector<int> attempts;
     std::vector<std::chrono::steady_clock::time_point> at;
     fixture.set_handler(
@@ -160,7 +160,7 @@ TEST_CASE("an unparsable message is dead-lettered with its reason, and the other
     not_json.body = "{\"half\":";
     auto unknown = message_of(events::wrap("test", lesson_passed_event(1)));
     unknown.body.replace(unknown.body.find("lesson_passed:v1"), 16, "lesson_passed:v2");
-    auto forged = unknown; // under a key that its sender may use, for a reader of another
+    auto forged = unknown; // its type differs from its routing key
     forged.message_id = "forged";
     auto wrong_data = message_of(events::wrap("test", lesson_passed_event(1)));
     wrong_data.body.replace(wrong_data.body.find("\"lesson_id\":1"), 13, "\"lesson_id\":\"one\"");
@@ -174,11 +174,12 @@ TEST_CASE("an unparsable message is dead-lettered with its reason, and the other
         by_hand.queue = fixture.name();
         by_hand.body = unknown.body;
         by_hand.message_id = unknown.message_id;
-        co_await fixture.out->publish_copy(by_hand);
+        co_await fixture.publisher->publish_copy(by_hand);
         const bool parked = co_await testkit::eventually_async(
             20s, [&] { return fixture.depth(fixture.dead_queue_name()) == 5 && handled >= 7; });
         CHECK(parked);
-        dead_letters(fixture.settings).request_redrive("work", {"forged"}); // it stays what it was
+        dead_letters(fixture.settings)
+            .request_redrive("work", {"forged"}); // a redrive does not make it trusted
         const bool again = co_await testkit::eventually_async(20s, [&] {
             return counter_value("coursegate_forged_messages_total", {{"queue", fixture.name()}}) == 2 &&
                    fixture.depth(fixture.dead_queue_name()) == 5;
@@ -207,7 +208,7 @@ TEST_CASE("an unparsable message is dead-lettered with its reason, and the other
 TEST_CASE("while a dependency is down the same messages wait here, nothing counts as an attempt, and all are "
           "done after it")
 {
-    fixture fixture(one_queue(5));
+    fixture fixture(one_queue(/*prefetch=*/5));
     bool down = true;
     int attempt_count = 0;
     std::multiset<std::int64_t> done;
@@ -224,7 +225,7 @@ TEST_CASE("while a dependency is down the same messages wait here, nothing count
     fixture.run([&]() -> async::task<void> {
         co_await fixture.publish(make_messages(1, 20));
         const bool paused = co_await testkit::eventually_async(20s, [&] {
-            const auto now = fixture.in->check();
+            const auto now = fixture.consumer->check();
             return !now.ok && now.detail.find("PostgreSQL is restarting") != std::string::npos;
         });
         CHECK(paused);
@@ -234,7 +235,8 @@ TEST_CASE("while a dependency is down the same messages wait here, nothing count
         down = false;
         const bool all = co_await testkit::eventually_async(30s, [&] { return done.size() == 20; });
         CHECK(all);
-        const bool well = co_await testkit::eventually_async(20s, [&] { return fixture.in->check().ok; });
+        const bool well =
+            co_await testkit::eventually_async(20s, [&] { return fixture.consumer->check().ok; });
         CHECK(well);
     });
     CHECK(done.size() == 20);
@@ -245,7 +247,7 @@ TEST_CASE("while a dependency is down the same messages wait here, nothing count
 
 TEST_CASE("messages that wait for a dependency are requeued when the consumer stops")
 {
-    fixture fixture(one_queue(5));
+    fixture fixture(one_queue(/*prefetch=*/5));
     int attempt_count = 0;
     fixture.set_handler([&](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
         ++attempt_count;
@@ -257,7 +259,7 @@ TEST_CASE("messages that wait for a dependency are requeued when the consumer st
         const bool tried = co_await testkit::eventually_async(20s, [&] { return attempt_count > 0; });
         CHECK(tried);
         const auto began = std::chrono::steady_clock::now();
-        co_await fixture.in->stop();
+        co_await fixture.consumer->stop();
         CHECK(std::chrono::steady_clock::now() - began < 5s);
     });
     const bool back = testkit::eventually(30s, [&] { return fixture.depth(fixture.name()) >= 8; });
@@ -308,23 +310,23 @@ TEST_CASE("stop lets running handlers finish and settles them")
         const bool all = co_await testkit::eventually_async(20s, [&] { return begun == 10; });
         CHECK(all);
         stopping = true;
-        co_await fixture.in->stop();
+        co_await fixture.consumer->stop();
         CHECK(done == 10);
-        co_await fixture.in->stop(); // twice is allowed
+        co_await fixture.consumer->stop(); // twice is allowed
     });
     CHECK(testkit::eventually(30s, [&] { return fixture.count_waiting() == 0; }));
 }
 
 TEST_CASE("two consumers share a queue: everything is handled, nothing twice")
 {
-    fixture fixture(one_queue(10));
+    fixture fixture(one_queue(/*prefetch=*/10));
     std::multiset<std::int64_t> lessons;
     std::set<std::string> workers;
-    const auto handler_of = [&](std::string who) {
-        return [&lessons, &workers, who](
+    const auto handler_of = [&](std::string worker) {
+        return [&lessons, &workers, worker](
                    const events::lesson_passed& event, events::message_context&) -> async::task<verdict> {
             lessons.insert(event.lesson_id);
-            workers.insert(who);
+            workers.insert(worker);
             co_await testkit::yield();
             co_return verdict::ack();
         };
@@ -333,8 +335,8 @@ TEST_CASE("two consumers share a queue: everything is handled, nothing twice")
     fixture.run([&]() -> async::task<void> {
         events::subscriptions more;
         more.on<events::lesson_passed>("work", "test.on_lesson_passed", handler_of("two"));
-        consumer second{
-            fixture.loop.get_executor(), fixture.settings, fixture.declared_topology, more, *fixture.out};
+        consumer second{fixture.loop.get_executor(), fixture.settings, fixture.declared_topology, more,
+            *fixture.publisher};
         co_await second.start();
         co_await fixture.publish(make_messages(1, 400));
         const bool all = co_await testkit::eventually_async(30s, [&] { return lessons.size() >= 400; });
@@ -349,7 +351,7 @@ TEST_CASE("two consumers share a queue: everything is handled, nothing twice")
 
 TEST_CASE("a consumer redrives the requested dead letters and leaves the others")
 {
-    fixture fixture(one_queue(20, 1));
+    fixture fixture(one_queue(/*prefetch=*/20, /*max_attempts=*/1));
     std::multiset<std::int64_t> lessons;
     bool works = false;
     fixture.set_handler(
@@ -380,7 +382,7 @@ TEST_CASE("a consumer redrives the requested dead letters and leaves the others"
 TEST_CASE("retries and dead letters are logged with the event ID and trace ID")
 {
     const testkit::captured_log log;
-    fixture fixture(one_queue(5, 2));
+    fixture fixture(one_queue(/*prefetch=*/5, /*max_attempts=*/2));
     fixture.set_handler([](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
         co_return verdict::retry(10ms, "no");
     });

@@ -98,8 +98,8 @@ public:
     amqp::settings settings; // what publisher and consumer get; a test may change it before run()
     events::subscriptions subscriptions;
     sender_check check_sender;
-    std::unique_ptr<amqp::publisher> out;
-    std::unique_ptr<amqp::consumer> in;
+    std::unique_ptr<amqp::publisher> publisher;
+    std::unique_ptr<amqp::consumer> consumer;
 
     std::string name(const std::string& queue = "work") const { return broker.prefix() + "." + queue; }
     std::string dead_queue_name(const std::string& queue = "work") const { return name(queue) + ".dead"; }
@@ -113,12 +113,12 @@ public:
     void run(testkit::scenario body, std::chrono::milliseconds limit = 60s)
     {
         auto all = [this, &body]() -> async::task<void> {
-            out = std::make_unique<amqp::publisher>(loop.get_executor(), settings, declared_topology);
-            co_await out->start();
+            publisher = std::make_unique<amqp::publisher>(loop.get_executor(), settings, declared_topology);
+            co_await publisher->start();
             if (!subscriptions.queues().empty()) {
-                in = std::make_unique<amqp::consumer>(loop.get_executor(), settings, declared_topology,
-                    subscriptions, *out, handled_callback{}, check_sender);
-                co_await in->start();
+                consumer = std::make_unique<amqp::consumer>(loop.get_executor(), settings, declared_topology,
+                    subscriptions, *publisher, handled_callback{}, check_sender);
+                co_await consumer->start();
             }
             std::exception_ptr failure;
             try {
@@ -127,9 +127,9 @@ public:
             catch (...) {
                 failure = std::current_exception();
             }
-            if (in)
-                co_await in->stop();
-            co_await out->stop();
+            if (consumer)
+                co_await consumer->stop();
+            co_await publisher->stop();
             if (failure)
                 std::rethrow_exception(failure);
         };
@@ -169,7 +169,7 @@ public:
     async::task<void> publish(std::vector<events::outgoing> all)
     {
         const auto count = all.size();
-        const auto outcomes = co_await out->publish(std::move(all));
+        const auto outcomes = co_await publisher->publish(std::move(all));
         REQUIRE(outcomes == std::vector<events::delivery>(count, events::delivery::confirmed));
     }
 

@@ -51,24 +51,26 @@ TEST_CASE("a memory alarm shows in the health check, confirms time out, and ever
             auto waiting = make_messages(11, 500);
             {
                 const memory_alarm alarm;
-                const auto outcomes = co_await fixture.out->publish(waiting);
+                const auto outcomes = co_await fixture.publisher->publish(waiting);
                 CHECK(outcomes == std::vector<events::delivery>(500, events::delivery::unknown));
                 // The new connection is notified as soon as it publishes.
                 auto again = waiting;
                 bool named = false;
                 for (int round = 0; round < 10 && !named; ++round) {
-                    async::task_group gate{fixture.loop.get_executor()};
-                    gate.spawn("publish",
-                        [&fixture, again]() -> async::task<void> { co_await fixture.out->publish(again); });
-                    named = co_await testkit::eventually_async(3s, [&] {
-                        return fixture.out->check().detail.find("publishing blocked") != std::string::npos;
+                    async::task_group tasks{fixture.loop.get_executor()};
+                    tasks.spawn("publish", [&fixture, again]() -> async::task<void> {
+                        co_await fixture.publisher->publish(again);
                     });
-                    co_await gate.close(false);
+                    named = co_await testkit::eventually_async(3s, [&] {
+                        return fixture.publisher->check().detail.find("publishing blocked") !=
+                               std::string::npos;
+                    });
+                    co_await tasks.close(/*cancel=*/false);
                 }
                 CHECK(named);
             }
             const bool back =
-                co_await testkit::eventually_async(30s, [&] { return fixture.out->check().ok; });
+                co_await testkit::eventually_async(30s, [&] { return fixture.publisher->check().ok; });
             CHECK(back);
             co_await fixture.publish(waiting);
             const bool all = co_await testkit::eventually_async(

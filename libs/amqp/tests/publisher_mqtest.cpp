@@ -21,8 +21,8 @@ TEST_CASE("a published event is confirmed and arrives whole, with its properties
     fixture.run([&]() -> async::task<void> {
         std::vector<events::outgoing> one{message_of(envelope)};
         co_await fixture.publish(one);
-        CHECK(fixture.out->check().ok);
-        CHECK(fixture.out->check().last_work.has_value());
+        CHECK(fixture.publisher->check().ok);
+        CHECK(fixture.publisher->check().last_work.has_value());
     });
     const auto arrived = fixture.inspect().drain(fixture.name(), 10);
     REQUIRE(arrived.size() == 1);
@@ -64,9 +64,9 @@ TEST_CASE("a copy for a queue that is not there is rejected; the messages around
         lost.message_id = "same-id";
         copy good = lost;
         good.queue = fixture.name();
-        const auto before = co_await fixture.out->publish_copy(good);
-        const auto between = co_await fixture.out->publish_copy(lost);
-        const auto after = co_await fixture.out->publish_copy(good);
+        const auto before = co_await fixture.publisher->publish_copy(good);
+        const auto between = co_await fixture.publisher->publish_copy(lost);
+        const auto after = co_await fixture.publisher->publish_copy(good);
         CHECK(before == events::delivery::confirmed);
         CHECK(between == events::delivery::refused);
         CHECK(after == events::delivery::confirmed);
@@ -82,7 +82,7 @@ TEST_CASE("a large body arrives whole")
         big.queue = fixture.name();
         big.body = std::string(3'000'000, 'x');
         big.message_id = "big";
-        const auto outcome = co_await fixture.out->publish_copy(big);
+        const auto outcome = co_await fixture.publisher->publish_copy(big);
         CHECK(outcome == events::delivery::confirmed);
     });
     const auto arrived = fixture.inspect().drain(fixture.name(), 10);
@@ -90,26 +90,26 @@ TEST_CASE("a large body arrives whole")
     CHECK(arrived[0].body == std::string(3'000'000, 'x'));
 }
 
-TEST_CASE("stop waits for confirms in flight, and afterwards everything is unknown at once")
+TEST_CASE("stop waits for confirms in flight, and a later publish has an unknown outcome")
 {
     fixture fixture;
     fixture.run([&]() -> async::task<void> {
         // Published in the background while stop() runs.
         auto done = std::make_shared<outcomes>();
-        async::task_group gate{fixture.loop.get_executor()};
-        gate.spawn("publish", [&fixture, done]() -> async::task<void> {
+        async::task_group tasks{fixture.loop.get_executor()};
+        tasks.spawn("publish", [&fixture, done]() -> async::task<void> {
             auto all = make_messages(1, 900);
-            *done = co_await fixture.out->publish(std::move(all));
+            *done = co_await fixture.publisher->publish(std::move(all));
         });
         co_await testkit::yield();
-        co_await fixture.out->stop();
-        co_await gate.close(false);
+        co_await fixture.publisher->stop();
+        co_await tasks.close(/*cancel=*/false);
         CHECK(*done == outcomes(900, events::delivery::confirmed));
 
         auto late = make_messages(1, 2);
-        const auto refused = co_await fixture.out->publish(std::move(late));
+        const auto refused = co_await fixture.publisher->publish(std::move(late));
         CHECK(refused == outcomes(2, events::delivery::unknown));
-        CHECK_FALSE(fixture.out->check().ok);
+        CHECK_FALSE(fixture.publisher->check().ok);
     });
     CHECK(testkit::eventually(30s, [&] { return fixture.depth(fixture.name()) == 900; }));
 }
@@ -119,7 +119,7 @@ TEST_CASE("an empty batch has no outcomes")
     fixture fixture;
     fixture.run([&]() -> async::task<void> {
         std::vector<events::outgoing> none;
-        const auto outcome = co_await fixture.out->publish(none);
+        const auto outcome = co_await fixture.publisher->publish(none);
         CHECK(outcome.empty());
     });
 }
@@ -158,32 +158,33 @@ TEST_CASE("at the start, a missing broker is an outage, and a wrong password a w
     auto locked = fixture.settings;
     locked.addresses[0].password = base::secret("hush-hush");
     publisher no_broker{loop.get_executor(), deaf, fixture.declared_topology};
-    publisher no_entry{loop.get_executor(), locked, fixture.declared_topology};
+    publisher wrong_password{loop.get_executor(), locked, fixture.declared_topology};
 
     // Both at once: each waits for its first connection as long as it may.
-    std::string why_deaf, why_locked;
-    const auto start = [](publisher& target, std::string& why) -> async::task<void> {
+    std::string outage_error, login_error;
+    const auto start = [](publisher& target, std::string& error_text) -> async::task<void> {
         try {
             co_await target.start();
         }
         catch (const base::dependency_down& e) {
-            why = std::string("outage: ") + e.what();
+            error_text = std::string("outage: ") + e.what();
         }
         catch (const base::bad_configuration& e) {
-            why = e.what();
+            error_text = e.what();
         }
     };
     auto body = [&]() -> async::task<void> {
         async::task_group both{loop.get_executor()};
-        both.spawn("deaf", [&] { return start(no_broker, why_deaf); });
-        both.spawn("locked", [&] { return start(no_entry, why_locked); });
-        co_await both.close(false);
+        both.spawn("deaf", [&] { return start(no_broker, outage_error); });
+        both.spawn("locked", [&] { return start(wrong_password, login_error); });
+        co_await both.close(/*cancel=*/false);
     };
     testkit::run(loop, body, 20s);
-    CHECK_THAT(why_deaf, Catch::StartsWith("outage: ") && Catch::Contains("127.0.0.1:1 is unreachable"));
-    CHECK_THAT(why_locked, Catch::StartsWith("AMQP_URL: ") && Catch::Contains("ACCESS_REFUSED"));
-    CHECK_THAT(no_entry.check().detail, Catch::Contains("ACCESS_REFUSED") && !Catch::Contains("hush-hush"));
-    CHECK_FALSE(no_entry.check().ok);
+    CHECK_THAT(outage_error, Catch::StartsWith("outage: ") && Catch::Contains("127.0.0.1:1 is unreachable"));
+    CHECK_THAT(login_error, Catch::StartsWith("AMQP_URL: ") && Catch::Contains("ACCESS_REFUSED"));
+    CHECK_THAT(
+        wrong_password.check().detail, Catch::Contains("ACCESS_REFUSED") && !Catch::Contains("hush-hush"));
+    CHECK_FALSE(wrong_password.check().ok);
 }
 
 TEST_CASE("a queue that exists with other arguments is rejected by name")

@@ -38,7 +38,7 @@ TEST_CASE("inspecting dead letters keeps their order; a redrive requeues the sel
     fixture.run([&]() -> async::task<void> {
         for (const auto* const id : {"a", "b", "c"}) {
             auto c = copy_for(fixture.dead_queue_name(), id);
-            co_await fixture.out->publish_copy(c);
+            co_await fixture.publisher->publish_copy(c);
         }
     });
     CHECK(fixture.inspect().peek(fixture.dead_queue_name(), 1).size() == 1);
@@ -72,19 +72,19 @@ TEST_CASE("two concurrent readers both see all dead letters, and a redriven one 
     fixture.run([&]() -> async::task<void> {
         for (int i = 0; i < count; ++i) {
             auto c = copy_for(fixture.dead_queue_name(), std::to_string(i));
-            co_await fixture.out->publish_copy(c);
+            co_await fixture.publisher->publish_copy(c);
         }
     });
     std::array<int, 2> seen{};
-    std::vector<std::thread> people;
+    std::vector<std::thread> readers;
     for (auto& entry : seen)
-        people.emplace_back([&fixture, &entry] {
+        readers.emplace_back([&fixture, &entry] {
             for (int again = 0; again < 3; ++again)
                 dead_letters(fixture.settings).for_each_message("work", 1'000, [&entry](const dead_letter&) {
                     ++entry;
                 });
         });
-    for (auto& p : people)
+    for (auto& p : readers)
         p.join();
     CHECK(seen == std::array<int, 2>{3 * count, 3 * count});
 
@@ -101,7 +101,7 @@ TEST_CASE("handled messages are recorded, but for a uses_inbox queue only redriv
     fixture fixture;
     fixture.declared_topology.queues[0].uses_inbox = GENERATE(true, false);
     const std::size_t others = fixture.declared_topology.queues[0].uses_inbox ? 0 : 1;
-    std::vector<std::string> noted;
+    std::vector<std::string> recorded;
     fixture.run([&]() -> async::task<void> {
         events::subscriptions received;
         int attempt_count = 0;
@@ -111,8 +111,8 @@ TEST_CASE("handled messages are recorded, but for a uses_inbox queue only redriv
                                                : events::verdict::ack();
             });
         consumer reader(fixture.loop.get_executor(), fixture.settings, fixture.declared_topology, received,
-            *fixture.out, [&](std::string queue, std::string id) -> async::task<void> {
-                noted.push_back(queue + " " + id);
+            *fixture.publisher, [&](std::string queue, std::string id) -> async::task<void> {
+                recorded.push_back(queue + " " + id);
                 co_return;
             });
         co_await reader.start();
@@ -121,12 +121,13 @@ TEST_CASE("handled messages are recorded, but for a uses_inbox queue only redriv
         const bool parked = co_await testkit::eventually_async(
             20s, [&] { return fixture.depth(fixture.dead_queue_name()) == 1; });
         CHECK(parked);
-        CHECK(co_await testkit::eventually_async(20s, [&] { return noted.size() == others; }));
+        CHECK(co_await testkit::eventually_async(20s, [&] { return recorded.size() == others; }));
         const std::set<std::string> both{two[0].message_id, two[1].message_id};
         dead_letters(fixture.settings).request_redrive("work", both);
-        const bool done = co_await testkit::eventually_async(20s, [&] { return noted.size() == others + 1; });
+        const bool done =
+            co_await testkit::eventually_async(20s, [&] { return recorded.size() == others + 1; });
         CHECK(done);
-        CHECK(noted.back() == "work " + two[0].message_id);
+        CHECK(recorded.back() == "work " + two[0].message_id);
         co_await reader.stop();
     });
     CHECK(fixture.depth(fixture.dead_queue_name()) == 0);
@@ -137,7 +138,7 @@ TEST_CASE("a redrive into a queue that is not there loses nothing")
     fixture fixture;
     fixture.run([&]() -> async::task<void> {
         auto c = copy_for(fixture.dead_queue_name(), "a");
-        co_await fixture.out->publish_copy(c);
+        co_await fixture.publisher->publish_copy(c);
     });
     connect_to_any(fixture.settings, "test")->delete_queue(fixture.name());
     CHECK_THROWS_WITH(dead_letters(fixture.settings).redrive("work", {"a"}),
@@ -150,7 +151,7 @@ TEST_CASE("the broker's own dead letters are readable: x-death as text")
     fixture fixture;
     fixture.run([&]() -> async::task<void> {
         auto c = copy_for(fixture.name() + ".retry.1s", "a");
-        co_await fixture.out->publish_copy(c);
+        co_await fixture.publisher->publish_copy(c);
         // Its time to live takes it back to the queue.
         const bool back =
             co_await testkit::eventually_async(10s, [&] { return fixture.depth(fixture.name()) == 1; });
@@ -161,7 +162,7 @@ TEST_CASE("the broker's own dead letters are readable: x-death as text")
     CHECK_THAT(arrived[0].headers.at("x-death"), Catch::Contains("\"reason\":\"expired\""));
 }
 
-TEST_CASE("a manual publish reports whether a queue accepted the message")
+TEST_CASE("a manual publish reports that a queue accepted the message")
 {
     fixture fixture;
     CHECK(fixture.inspect().publish("lesson_passed.v1", copy_for("", "by-hand")));

@@ -124,7 +124,8 @@ TEST_CASE("the sender of an event is the one that the broker verified, whatever 
     CHECK(amqp::original_publisher(was_unrouted) == login);
     CHECK(amqp::original_publisher(as_received(amqp::redrive_copy(was_unrouted, "p.q"), "web-gateway")) ==
           login);
-    CHECK_FALSE(amqp::original_publisher(lesson_passed_message()).has_value()); // manually
+    CHECK_FALSE(amqp::original_publisher(lesson_passed_message())
+            .has_value()); // it was published straight to its queue, not through an exchange
 }
 
 TEST_CASE("secrets are redacted from the error headers of a copy")

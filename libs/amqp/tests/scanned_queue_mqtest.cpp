@@ -11,7 +11,7 @@ using namespace coursegate::amqp;
 namespace {
 
 // One message for each character of `ids`.
-void send_lettered(
+void send_one_per_letter(
     fixture& fixture, const std::string& exchange, const std::string& key, const std::string& ids)
 {
     sender out(fixture.settings);
@@ -47,18 +47,19 @@ TEST_CASE("more scans than RabbitMQ 4's default delivery limit lose nothing", "[
 {
     fixture fixture;
     for (const auto& queue : {fixture.dead_queue_name(), fixture.name("unrouted")}) {
-        send_lettered(fixture, "", queue, "abc");
+        send_one_per_letter(fixture, "", queue, "abc");
         for (int scan = 0; scan < 23; ++scan)
             REQUIRE(letters_in(fixture, queue) == "abc");
     }
 }
 
 TEST_CASE(
-    "a dead queue without a delivery limit is replaced with its messages, by two callers at once", "[scans]")
+    "a dead queue without a delivery limit is replaced and keeps its messages, even if two callers do it",
+    "[scans]")
 {
     fixture fixture;
     redeclare_quorum_queue(fixture, fixture.dead_queue_name());
-    send_lettered(fixture, "", fixture.dead_queue_name(), "abc");
+    send_one_per_letter(fixture, "", fixture.dead_queue_name(), "abc");
     for (int scan = 0; scan < 20; ++scan) // on RabbitMQ 4 the next delivery is the last
         REQUIRE(letters_in(fixture, fixture.dead_queue_name()) == "abc");
 
@@ -67,7 +68,7 @@ TEST_CASE(
     restore();
     other.get();
 
-    send_lettered(fixture, fixture.name("work.copies"), fixture.dead_queue_name(), "d");
+    send_one_per_letter(fixture, fixture.name("work.copies"), fixture.dead_queue_name(), "d");
     CHECK(letters_in(fixture, fixture.dead_queue_name()) == "abcd");
     CHECK(fixture.inspect().peek(fixture.dead_queue_name(), 4).at(0).reason() == "not JSON");
     CHECK_FALSE(fixture.inspect().queue_depth(fixture.dead_queue_name() + ".holding").has_value());
@@ -84,8 +85,8 @@ TEST_CASE("unrouted events keep their routing key and publisher when their queue
     redeclare_quorum_queue(
         fixture, unrouted, {{"x-max-length", std::int64_t{10'000}}, {"x-overflow", "drop-head"}});
     connect_to_any(fixture.settings, "test")->bind(unrouted, unrouted, "*.*");
-    send_lettered(fixture, fixture.name("events"), "wanted.v1", "a");
-    send_lettered(fixture, fixture.name("events"), "unwanted.v1", "b");
+    send_one_per_letter(fixture, fixture.name("events"), "wanted.v1", "a");
+    send_one_per_letter(fixture, fixture.name("events"), "unwanted.v1", "b");
 
     fixture.declared_topology.queues[0].bindings.emplace_back("wanted.v1");
     declare_topology(fixture.settings, fixture.declared_topology);
@@ -104,13 +105,13 @@ TEST_CASE("an interrupted replacement is finished by the next declaration", "[sc
     SECTION("while the old queue was emptied")
     {
         redeclare_quorum_queue(fixture, fixture.dead_queue_name());
-        send_lettered(fixture, "", holding, "a");
-        send_lettered(fixture, "", fixture.dead_queue_name(), "b");
+        send_one_per_letter(fixture, "", holding, "a");
+        send_one_per_letter(fixture, "", fixture.dead_queue_name(), "b");
     }
     SECTION("after the old queue was deleted")
     {
         connect_to_any(fixture.settings, "test")->delete_queue(fixture.dead_queue_name());
-        send_lettered(fixture, "", holding, "ab");
+        send_one_per_letter(fixture, "", holding, "ab");
     }
     declare_topology(fixture.settings, fixture.declared_topology);
     CHECK(letters_in(fixture, fixture.dead_queue_name()) == "ab");
@@ -120,7 +121,7 @@ TEST_CASE("an interrupted replacement is finished by the next declaration", "[sc
 TEST_CASE("a retried message whose consumers keep disconnecting ends as a dead letter", "[scans]")
 {
     fixture fixture;
-    send_lettered(fixture, "", fixture.name("work.retry.1s"), "a");
+    send_one_per_letter(fixture, "", fixture.name("work.retry.1s"), "a");
     REQUIRE(testkit::eventually(60s, [&] {
         for (int crash = 0; crash < 10; ++crash)
             connect_to_any(fixture.settings, "test")->consume(fixture.name(), "crashes");
@@ -133,7 +134,7 @@ TEST_CASE("scans of a retry queue at most end the delay early", "[scans]")
 {
     fixture fixture;
     const auto retry = fixture.name("work.retry.10m");
-    send_lettered(fixture, "", retry, "a");
+    send_one_per_letter(fixture, "", retry, "a");
     for (int scan = 0; scan < 23; ++scan)
         letters_in(fixture, retry);
     CHECK(

@@ -17,7 +17,7 @@ std::string env_or_empty(const char* name)
     return value == nullptr ? "" : value;
 }
 
-// The plain broker's fixture, its publisher and consumer through TLS. False: there is no TLS listener to talk to.
+// Makes the fixture's publisher and consumer use TLS. Returns false if the broker has no TLS listener.
 bool use_tls(fixture& fixture)
 {
     const auto url = env_or_empty("TEST_AMQPS_URL");
@@ -83,9 +83,9 @@ TEST_CASE("a certificate for another name is rejected")
     if (!use_tls(fixture))
         return;
     fixture.settings.addresses[0].host = "127.0.0.2"; // the same broker, but not in its certificate
-    const auto why = rejection_of(fixture.settings);
-    CHECK_THAT(why, Catch::Contains("not trusted") || Catch::Contains("is unreachable"));
-    CHECK(why != "connected");
+    const auto rejection = rejection_of(fixture.settings);
+    CHECK_THAT(rejection, Catch::Contains("not trusted") || Catch::Contains("is unreachable"));
+    CHECK(rejection != "connected");
 }
 
 TEST_CASE("a file that holds no certificates is named")

@@ -26,21 +26,21 @@ void remove_binding(const fixture& fixture, const std::string& binding)
 TEST_CASE("deleted queues and exchanges are reported and restored")
 {
     fixture fixture;
-    topology_guard care(fixture.broker.settings(), fixture.declared_topology);
-    CHECK(care.find_missing().empty());
+    topology_guard guard(fixture.broker.settings(), fixture.declared_topology);
+    CHECK(guard.find_missing().empty());
     const auto listeners = listeners_exchange(fixture.broker.prefix());
     operator_connection(fixture)->delete_exchange(listeners);
     operator_connection(fixture)->delete_queue(fixture.dead_queue_name());
-    CHECK(care.find_missing() == std::vector<std::string>{listeners, fixture.dead_queue_name()});
-    CHECK(care.find_missing(topology_guard::scope::event_path) == std::vector<std::string>{listeners});
-    care.restore();
-    CHECK(care.find_missing().empty());
+    CHECK(guard.find_missing() == std::vector<std::string>{listeners, fixture.dead_queue_name()});
+    CHECK(guard.find_missing(topology_guard::scope::event_path) == std::vector<std::string>{listeners});
+    guard.restore();
+    CHECK(guard.find_missing().empty());
 }
 
 TEST_CASE("an unrouted event is republished once, and one without subscribers stays")
 {
     fixture fixture;
-    topology_guard care(fixture.broker.settings(), fixture.declared_topology);
+    topology_guard guard(fixture.broker.settings(), fixture.declared_topology);
     fixture.run([&]() -> async::task<void> {
         operator_connection(fixture)->delete_exchange(listeners_exchange(fixture.broker.prefix()));
         co_await fixture.publish(make_messages(1, 3));
@@ -50,23 +50,23 @@ TEST_CASE("an unrouted event is republished once, and one without subscribers st
     });
     const auto unrouted = fixture.broker.prefix() + ".unrouted";
     CHECK(testkit::eventually(30s, [&] { return fixture.depth(unrouted) == 4; }));
-    care.restore();
-    CHECK(care.find_missing().empty());
-    CHECK(care.republish_unrouted() == 3);
+    guard.restore();
+    CHECK(guard.find_missing().empty());
+    CHECK(guard.republish_unrouted() == 3);
     CHECK(fixture.count_waiting() == 3);
     CHECK(testkit::eventually(10s, [&] { return fixture.depth(unrouted) == 1; }));
-    CHECK(care.republish_unrouted() == 0);
+    CHECK(guard.republish_unrouted() == 0);
 }
 
 TEST_CASE("events are held while a queue is restored")
 {
     fixture fixture;
-    topology_guard care(fixture.broker.settings(), fixture.declared_topology);
+    topology_guard guard(fixture.broker.settings(), fixture.declared_topology);
     operator_connection(fixture)->delete_queue(fixture.name());
-    care.divert_events();
+    guard.divert_events();
     fixture.run([&]() -> async::task<void> { co_await fixture.publish(make_messages(1, 2)); });
-    care.restore();
-    CHECK(care.republish_unrouted() >= 2); // the publisher was told to send again what it had sent by then
+    guard.restore();
+    CHECK(guard.republish_unrouted() >= 2); // the publisher was told to send again what it had sent by then
     CHECK(fixture.count_waiting() == 2);
 }
 
@@ -79,25 +79,27 @@ TEST_CASE("a removed binding fails the consumer's health check, loses no event, 
             handled.push_back(event.lesson_id);
             co_return events::verdict::ack();
         });
-    topology_guard care(fixture.broker.settings(), fixture.declared_topology);
+    topology_guard guard(fixture.broker.settings(), fixture.declared_topology);
     fixture.run([&]() -> async::task<void> {
         for (const auto* const binding : queue_binding_ids) {
             INFO("binding " << binding);
             const bool ready =
-                co_await testkit::eventually_async(20s, [&] { return fixture.in->check().ok; });
+                co_await testkit::eventually_async(20s, [&] { return fixture.consumer->check().ok; });
             CHECK(ready);
-            CHECK(care.find_unbound().empty());
+            CHECK(guard.find_unbound().empty());
             remove_binding(fixture, binding);
             co_await fixture.publish(make_messages(std::ssize(handled) + 1, 2));
             const bool reported =
-                co_await testkit::eventually_async(20s, [&] { return !fixture.in->check().ok; });
+                co_await testkit::eventually_async(20s, [&] { return !fixture.consumer->check().ok; });
             CHECK(reported);
-            CHECK_THAT(fixture.in->check().detail, Catch::Contains(fixture.name() + " is missing a binding"));
-            CHECK(
-                testkit::eventually(10s, [&] { return care.find_unbound() == std::vector{fixture.name()}; }));
-            care.restore();
+            CHECK_THAT(
+                fixture.consumer->check().detail, Catch::Contains(fixture.name() + " is missing a binding"));
+            CHECK(testkit::eventually(
+                10s, [&] { return guard.find_unbound() == std::vector{fixture.name()}; }));
+            guard.restore();
         }
-        const bool again = co_await testkit::eventually_async(20s, [&] { return fixture.in->check().ok; });
+        const bool again =
+            co_await testkit::eventually_async(20s, [&] { return fixture.consumer->check().ok; });
         CHECK(again);
     });
     CHECK(handled == std::vector<std::int64_t>{1, 2, 3, 4});
@@ -109,9 +111,9 @@ TEST_CASE("the probes of one check share a connection")
     declared_topology.queues.push_back(test_queue("second"));
     fixture fixture(declared_topology);
     testkit::tcp_proxy proxy{fixture.broker.url()};
-    topology_guard care(via_proxy(proxy, fixture.broker.settings()), fixture.declared_topology);
+    topology_guard guard(via_proxy(proxy, fixture.broker.settings()), fixture.declared_topology);
     const auto before = proxy.accepted_connections();
-    CHECK(care.find_unbound().empty());
+    CHECK(guard.find_unbound().empty());
     CHECK(proxy.accepted_connections() - before == 1);
 }
 
@@ -120,42 +122,42 @@ TEST_CASE("events are held back for a queue that has lost both bindings")
     auto two = one_queue();
     two.queues.push_back(test_queue("log"));
     fixture fixture(two);
-    topology_guard care(fixture.broker.settings(), fixture.declared_topology);
+    topology_guard guard(fixture.broker.settings(), fixture.declared_topology);
     for (const auto* const binding : queue_binding_ids)
         remove_binding(fixture, binding);
-    CHECK(care.find_unbound() == std::vector{fixture.name()});
+    CHECK(guard.find_unbound() == std::vector{fixture.name()});
     fixture.run([&]() -> async::task<void> { co_await fixture.publish(make_messages(1, 2)); });
     CHECK(fixture.count_waiting() == 0);
-    care.restore();
-    CHECK(care.republish_unrouted() >= 2); // the publisher was told to send again what it had sent by then
+    guard.restore();
+    CHECK(guard.republish_unrouted() >= 2); // the publisher was told to send again what it had sent by then
     CHECK(fixture.count_waiting() == 2);
     CHECK(fixture.count_waiting("log") == 2);
 }
 
 TEST_CASE("a queue with a backlog that loses both bindings is noticed while somebody reads it")
 {
-    fixture fixture(one_queue(1));
-    bool open = false;
+    fixture fixture(one_queue(/*prefetch=*/1));
+    bool may_finish = false;
     fixture.set_handler(
         [&](const events::lesson_passed&, events::message_context&) -> async::task<events::verdict> {
-            co_await testkit::eventually_async(40s, [&] { return open; });
+            co_await testkit::eventually_async(40s, [&] { return may_finish; });
             co_return events::verdict::ack();
         });
-    topology_guard care(fixture.broker.settings(), fixture.declared_topology);
+    topology_guard guard(fixture.broker.settings(), fixture.declared_topology);
     fixture.run([&]() -> async::task<void> {
         co_await fixture.publish(make_messages(1, 3));
         for (const auto* const binding : queue_binding_ids)
             remove_binding(fixture, binding);
         CHECK(fixture.depth(fixture.name()) > 0);
-        CHECK(care.find_unbound() == std::vector{fixture.name()});
-        open = true;
+        CHECK(guard.find_unbound() == std::vector{fixture.name()});
+        may_finish = true;
     });
 }
 
 TEST_CASE("a queue with a backlog and no reader is probed once, and is bound again without probes")
 {
     fixture fixture;
-    topology_guard care(fixture.broker.settings(), fixture.declared_topology);
+    topology_guard guard(fixture.broker.settings(), fixture.declared_topology);
     const auto lose_bindings = [&] {
         for (const auto* const binding : queue_binding_ids)
             remove_binding(fixture, binding);
@@ -164,19 +166,19 @@ TEST_CASE("a queue with a backlog and no reader is probed once, and is bound aga
         co_await fixture.publish(make_messages(1, 1));
         CHECK(testkit::eventually(10s, [&] { return fixture.depth(fixture.name()) == 1; }));
         lose_bindings();
-        CHECK(care.find_unbound() == std::vector{fixture.name()});
-        care.restore();
+        CHECK(guard.find_unbound() == std::vector{fixture.name()});
+        guard.restore();
     });
     lose_bindings();
-    CHECK(care.find_unbound().empty());
-    care.rebind_unconsumed();
+    CHECK(guard.find_unbound().empty());
+    guard.rebind_unconsumed();
     topology_guard another(fixture.broker.settings(), fixture.declared_topology);
     CHECK(another.find_unbound().empty());
 
     operator_connection(fixture)->delete_queue(fixture.name());
-    care.rebind_unconsumed();
-    CHECK(care.find_missing() == std::vector{fixture.name()});
-    care.restore();
+    guard.rebind_unconsumed();
+    CHECK(guard.find_missing() == std::vector{fixture.name()});
+    guard.restore();
 }
 
 TEST_CASE("events that a queue misses before its lost bindings are detected are resent")
@@ -184,14 +186,14 @@ TEST_CASE("events that a queue misses before its lost bindings are detected are 
     auto two = one_queue();
     two.queues.push_back(test_queue("log"));
     fixture fixture(two);
-    topology_guard care(fixture.broker.settings(), fixture.declared_topology);
+    topology_guard guard(fixture.broker.settings(), fixture.declared_topology);
     fixture.run([&]() -> async::task<void> {
         for (const auto* const binding : queue_binding_ids)
             remove_binding(fixture, binding);
         co_await fixture.publish(make_messages(1, 3));
         CHECK(fixture.count_waiting() == 0);
-        CHECK(care.find_unbound() == std::vector{fixture.name()});
-        care.restore();
+        CHECK(guard.find_unbound() == std::vector{fixture.name()});
+        guard.restore();
         const bool has_happened =
             co_await testkit::eventually_async(20s, [&] { return fixture.count_waiting() == 3; });
         CHECK(has_happened);

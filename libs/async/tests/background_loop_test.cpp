@@ -21,12 +21,12 @@ TEST_CASE("a loop sleeps until it is woken, and a wake-up during a step is not l
 {
     boost::asio::io_context context;
     testkit::run(context, []() -> async::task<void> {
-        async::signal ends{co_await async::this_executor()};
+        async::signal finish_step{co_await async::this_executor()};
         std::vector<bool> woken;
         async::loop* self = nullptr;
         async::loop working{co_await async::this_executor(), "working", [&]() -> async::task<microseconds> {
                                 woken.push_back(self->was_woken());
-                                co_await ends.wait_for(1h);
+                                co_await finish_step.wait_for(1h);
                                 co_return woken.size() == 3 ? microseconds(1ms) : microseconds(1h);
                             }};
         self = &working;
@@ -38,15 +38,15 @@ TEST_CASE("a loop sleeps until it is woken, and a wake-up during a step is not l
         const bool first = co_await begun(1);
         wake(); // in the middle of it
         wake();
-        ends.set();
+        finish_step.set();
         const bool second = co_await begun(2);
-        ends.set();
+        finish_step.set();
         co_await testkit::yield();
         working.wake(); // out of its sleep
         const bool third = co_await begun(3);
-        ends.set();
+        finish_step.set();
         const bool fourth = co_await begun(4); // the sleep is over
-        ends.set();
+        finish_step.set();
         co_await working.stop();
         CHECK(first);
         CHECK(second);
@@ -97,7 +97,7 @@ TEST_CASE("stopping interrupts a sleep or backoff, lets a running step finish, a
     boost::asio::io_context context;
     const testkit::captured_log log;
     testkit::run(context, []() -> async::task<void> {
-        async::signal ends{co_await async::this_executor()};
+        async::signal finish_step{co_await async::this_executor()};
         int begun = 0;
         int ended = 0;
         async::loops all{co_await async::this_executor()};
@@ -111,19 +111,19 @@ TEST_CASE("stopping interrupts a sleep or backoff, lets a running step finish, a
         });
         all.add("working", [&]() -> async::task<microseconds> {
             ++begun;
-            co_await ends.wait_for(1h);
+            co_await finish_step.wait_for(1h);
             ++ended;
             co_return microseconds(0);
         });
         co_await all.start();
         co_await testkit::yield();
         CHECK(begun == 3);
-        async::task_group gate{co_await async::this_executor()};
-        gate.spawn("stop", [&]() -> async::task<void> { co_await all.stop(); });
+        async::task_group tasks{co_await async::this_executor()};
+        tasks.spawn("stop", [&]() -> async::task<void> { co_await all.stop(); });
         co_await testkit::yield();
-        CHECK(gate.running() == 1);
-        ends.set();
-        co_await gate.close(false);
+        CHECK(tasks.running() == 1);
+        finish_step.set();
+        co_await tasks.close(/*cancel=*/false);
         CHECK(begun == 3);
         CHECK(ended == 1);
         co_await all.stop(); // a second time
@@ -155,8 +155,8 @@ TEST_CASE("a loop is healthy until a successful step is overdue, and then report
         CHECK(all.check().ok); // regardless of its stall timeout
         fails = true;
         telling.wake();
-        const bool is_notified = co_await testkit::eventually_async(10s, [&all] { return !all.check().ok; });
-        CHECK(is_notified);
+        const bool is_reported = co_await testkit::eventually_async(10s, [&all] { return !all.check().ok; });
+        CHECK(is_reported);
         CHECK_THAT(all.check().detail, Contains("“telling” is stalled: no such table"));
         CHECK(all.check().last_work);
         co_await all.stop();

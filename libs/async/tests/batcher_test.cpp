@@ -19,41 +19,41 @@ using batches = std::vector<std::vector<int>>;
 struct batch_fixture
 {
     batch_fixture(async::executor ex, std::size_t limit, const async::batch_options& options)
-        : people(ex), batcher(
-                          ex, limit,
-                          [this](std::vector<int> all) -> async::task<void> {
-                              begun.push_back(all);
-                              ++running;
-                              max_running = std::max(max_running, running);
-                              while (!may_end)
-                                  co_await testkit::yield();
-                              --running;
-                              if (is_down)
-                                  throw base::dependency_down("away");
-                              if (all.front() == unlucky)
-                                  throw std::runtime_error("no");
-                          },
-                          options)
+        : callers(ex), batcher(
+                           ex, limit,
+                           [this](std::vector<int> all) -> async::task<void> {
+                               begun.push_back(all);
+                               ++running;
+                               max_running = std::max(max_running, running);
+                               while (!may_end)
+                                   co_await testkit::yield();
+                               --running;
+                               if (is_down)
+                                   throw base::dependency_down("away");
+                               if (all.front() == failing_item)
+                                   throw std::runtime_error("no");
+                           },
+                           options)
     {}
 
     void submit(int item)
     {
-        people.spawn("somebody", [this, item]() -> async::task<void> {
+        callers.spawn("somebody", [this, item]() -> async::task<void> {
             try {
                 co_await batcher.add(item);
                 served.push_back(item);
             }
             catch (const std::runtime_error&) {
-                refused.push_back(item);
+                failed.push_back(item);
             }
         });
     }
 
-    async::task_group people;
+    async::task_group callers;
     batches begun;
-    int running = 0, max_running = 0, unlucky = -1;
+    int running = 0, max_running = 0, failing_item = -1;
     bool may_end = false, is_down = false;
-    std::vector<int> served, refused;
+    std::vector<int> served, failed;
     async::batcher<int> batcher;
 };
 
@@ -69,7 +69,7 @@ TEST_CASE("items added during a batch go into the next one, and no batch exceeds
             fixture.submit(i);
         co_await testkit::yield();
         fixture.may_end = true;
-        co_await fixture.people.close(false);
+        co_await fixture.callers.close(/*cancel=*/false);
         CHECK(fixture.begun == batches{{0}, {1, 2, 3}, {4, 5}});
         CHECK(fixture.served.size() == 6);
         CHECK(fixture.max_running == 1);
@@ -86,7 +86,7 @@ TEST_CASE("batches run concurrently up to the limit, and every item is in one of
             fixture.submit(i);
         co_await testkit::yield();
         fixture.may_end = true;
-        co_await fixture.people.close(false);
+        co_await fixture.callers.close(/*cancel=*/false);
         CHECK(fixture.max_running == 2);
         std::vector<int> all;
         for (const auto& b : fixture.begun) {
@@ -106,14 +106,14 @@ TEST_CASE("an exception in a batch reaches only the callers in that batch")
     testkit::run(loop, []() -> async::task<void> {
         const auto ex = co_await async::this_executor();
         batch_fixture fixture{ex, 3, {}};
-        fixture.unlucky = 1;
+        fixture.failing_item = 1;
         for (int i = 0; i < 6; ++i)
             fixture.submit(i);
         co_await testkit::yield();
         fixture.may_end = true;
-        co_await fixture.people.close(false);
-        std::sort(fixture.refused.begin(), fixture.refused.end());
-        CHECK(fixture.refused == std::vector{1, 2, 3});
+        co_await fixture.callers.close(/*cancel=*/false);
+        std::sort(fixture.failed.begin(), fixture.failed.end());
+        CHECK(fixture.failed == std::vector{1, 2, 3});
         CHECK(fixture.served.size() == 3);
     });
 }
@@ -136,7 +136,7 @@ TEST_CASE("a caller that is cancelled while waiting is skipped, and the others a
         fixture.submit(1);
         co_await testkit::yield();
         fixture.may_end = true;
-        co_await fixture.people.close(false);
+        co_await fixture.callers.close(/*cancel=*/false);
         CHECK(fixture.begun == batches{{0}, {1}});
     });
 }
@@ -150,7 +150,7 @@ TEST_CASE("with a pause the first caller waits for the others")
         for (int i = 0; i < 6; ++i)
             fixture.submit(i);
         fixture.may_end = true;
-        co_await fixture.people.close(false);
+        co_await fixture.callers.close(/*cancel=*/false);
         CHECK(fixture.begun == batches{{0, 1, 2}, {3, 4, 5}});
     });
 }
@@ -162,15 +162,15 @@ TEST_CASE("where failures are isolated only the bad item fails, and an outage is
     testkit::run(loop, [&]() -> async::task<void> {
         const auto ex = co_await async::this_executor();
         batch_fixture fixture{ex, 3, {.isolate_failures = true}};
-        fixture.unlucky = 1;
+        fixture.failing_item = 1;
         fixture.is_down = is_down;
         for (int i = 0; i < 4; ++i)
             fixture.submit(i);
         co_await testkit::yield();
         fixture.may_end = true;
-        co_await fixture.people.close(false);
-        std::sort(fixture.refused.begin(), fixture.refused.end());
+        co_await fixture.callers.close(/*cancel=*/false);
+        std::sort(fixture.failed.begin(), fixture.failed.end());
         CHECK(fixture.begun == (is_down ? batches{{0}, {1, 2, 3}} : batches{{0}, {1, 2, 3}, {1}, {2}, {3}}));
-        CHECK(fixture.refused == (is_down ? std::vector{0, 1, 2, 3} : std::vector{1}));
+        CHECK(fixture.failed == (is_down ? std::vector{0, 1, 2, 3} : std::vector{1}));
     });
 }

@@ -37,14 +37,14 @@ TEST_CASE("a signal can be awaited with an unlimited timeout")
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
         async::signal signal{co_await async::this_executor()};
-        async::task_group gate{co_await async::this_executor()};
+        async::task_group tasks{co_await async::this_executor()};
         bool woken = false;
-        gate.spawn("waiter", [&]() -> async::task<void> {
+        tasks.spawn("waiter", [&]() -> async::task<void> {
             woken = co_await signal.wait_for(std::chrono::microseconds::max());
         });
         co_await testkit::yield();
         signal.set();
-        co_await gate.close(false);
+        co_await tasks.close(/*cancel=*/false);
         CHECK(woken);
     });
 }
@@ -100,8 +100,8 @@ TEST_CASE("a cancelled wait throws, and the signal works for the next one")
         async::signal signal{co_await async::this_executor()};
         bool thrown = false;
         {
-            async::task_group gate{co_await async::this_executor()};
-            gate.spawn("waiter", [&]() -> async::task<void> {
+            async::task_group tasks{co_await async::this_executor()};
+            tasks.spawn("waiter", [&]() -> async::task<void> {
                 try {
                     co_await signal.wait_for(1h);
                 }
@@ -110,7 +110,7 @@ TEST_CASE("a cancelled wait throws, and the signal works for the next one")
                 }
             });
             co_await testkit::yield();
-            co_await gate.close();
+            co_await tasks.close();
         }
         CHECK(thrown);
         signal.set();
@@ -126,22 +126,22 @@ TEST_CASE("no more coroutines than permits hold one, first come first served")
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
         async::semaphore permits{co_await async::this_executor(), 2};
-        async::task_group gate{co_await async::this_executor()};
+        async::task_group tasks{co_await async::this_executor()};
         int holding = 0;
-        int limit = 0;
+        int max_holding = 0;
         std::vector<int> order;
         for (int i = 0; i < 10; ++i) {
-            gate.spawn("holder", [&, i]() -> async::task<void> {
+            tasks.spawn("holder", [&, i]() -> async::task<void> {
                 const auto held = co_await permits.acquire();
                 order.push_back(i);
-                limit = std::max(limit, ++holding);
+                max_holding = std::max(max_holding, ++holding);
                 co_await async::sleep_for(1ms); // takes time
                 --holding;
             });
         }
         co_await testkit::yield();
-        co_await gate.close(false);
-        CHECK(limit == 2);
+        co_await tasks.close(/*cancel=*/false);
+        CHECK(max_holding == 2);
         CHECK(order == std::vector<int>{0, 1, 2, 3, 4, 5, 6, 7, 8, 9});
         CHECK(permits.waiting() == 0);
     });
@@ -165,13 +165,13 @@ TEST_CASE("a cancelled waiter consumes no permit")
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
         async::semaphore permits{co_await async::this_executor(), 1};
-        async::task_group gate{co_await async::this_executor()};
+        async::task_group tasks{co_await async::this_executor()};
         {
             const auto held = co_await permits.acquire();
-            gate.spawn("gives up", [&]() -> async::task<void> { co_await permits.acquire(); });
+            tasks.spawn("gives up", [&]() -> async::task<void> { co_await permits.acquire(); });
             co_await testkit::yield();
             CHECK(permits.waiting() == 1);
-            co_await gate.close();
+            co_await tasks.close();
             CHECK(permits.waiting() == 0);
         }
         const auto again = co_await permits.acquire();
@@ -184,15 +184,15 @@ TEST_CASE("a permit granted to a coroutine that is cancelled at the same moment 
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
         async::semaphore permits{co_await async::this_executor(), 1};
-        async::task_group gate{co_await async::this_executor()};
+        async::task_group tasks{co_await async::this_executor()};
         auto held = co_await permits.acquire();
-        gate.spawn("cancelled", [&]() -> async::task<void> {
+        tasks.spawn("cancelled", [&]() -> async::task<void> {
             const auto permit = co_await permits.acquire();
             co_await async::sleep_for(1h);
         });
         co_await testkit::yield();
         held = {}; // grants, before the waiter runs
-        co_await gate.close();
+        co_await tasks.close();
         const auto again = co_await permits.acquire();
         CHECK(permits.waiting() == 0);
     });
@@ -202,15 +202,15 @@ TEST_CASE("yield lets others run")
 {
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
-        async::task_group gate{co_await async::this_executor()};
+        async::task_group tasks{co_await async::this_executor()};
         bool other_ran = false;
-        gate.spawn("other", [&]() -> async::task<void> {
+        tasks.spawn("other", [&]() -> async::task<void> {
             other_ran = true;
             co_return;
         });
         co_await testkit::yield();
         co_await testkit::yield();
         CHECK(other_ran);
-        co_await gate.close();
+        co_await tasks.close();
     });
 }

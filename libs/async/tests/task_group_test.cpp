@@ -17,19 +17,19 @@ TEST_CASE("close waits for running tasks")
     boost::asio::io_context loop;
     int finished = 0;
     testkit::run(loop, [&]() -> async::task<void> {
-        async::task_group gate{co_await async::this_executor()};
+        async::task_group tasks{co_await async::this_executor()};
         for (int i = 0; i < 3; ++i) {
-            gate.spawn("worker", [&]() -> async::task<void> {
+            tasks.spawn("worker", [&]() -> async::task<void> {
                 co_await async::sleep_for(20ms); // takes time
                 ++finished;
             });
         }
-        CHECK(gate.running() == 3);
-        co_await gate.close(false);
+        CHECK(tasks.running() == 3);
+        co_await tasks.close(/*cancel=*/false);
         CHECK(finished == 3);
-        CHECK(gate.running() == 0);
-        CHECK(gate.is_closing());
-        co_await gate.close(); // a second time
+        CHECK(tasks.running() == 0);
+        CHECK(tasks.is_closing());
+        co_await tasks.close(); // a second time
     });
 }
 
@@ -39,18 +39,18 @@ TEST_CASE("close cancels waiting tasks without reporting a failure")
     const testkit::captured_log log;
     bool unwound = false;
     testkit::run(loop, [&]() -> async::task<void> {
-        async::task_group gate{co_await async::this_executor()};
-        gate.spawn("sleeper", [&]() -> async::task<void> {
+        async::task_group tasks{co_await async::this_executor()};
+        tasks.spawn("sleeper", [&]() -> async::task<void> {
             const std::shared_ptr<void> on_exit(nullptr, [&](void*) { unwound = true; });
             co_await async::sleep_for(1h);
         });
         async::signal never{co_await async::this_executor()};
-        gate.spawn("listener", [&]() -> async::task<void> { co_await never.wait_for(1h); });
+        tasks.spawn("listener", [&]() -> async::task<void> { co_await never.wait_for(1h); });
         async::semaphore none{co_await async::this_executor(), 0};
-        gate.spawn("queuing", [&]() -> async::task<void> { co_await none.acquire(); });
+        tasks.spawn("queuing", [&]() -> async::task<void> { co_await none.acquire(); });
         co_await testkit::yield();
-        CHECK(gate.running() == 3);
-        co_await gate.close();
+        CHECK(tasks.running() == 3);
+        co_await tasks.close();
         CHECK(none.waiting() == 0);
     });
     CHECK(unwound);
@@ -61,10 +61,10 @@ TEST_CASE("a closing task group starts nothing")
 {
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
-        async::task_group gate{co_await async::this_executor()};
-        co_await gate.close();
+        async::task_group tasks{co_await async::this_executor()};
+        co_await tasks.close();
         bool ran = false;
-        CHECK_FALSE(gate.spawn("late", [&]() -> async::task<void> {
+        CHECK_FALSE(tasks.spawn("late", [&]() -> async::task<void> {
             ran = true;
             co_return;
         }));
@@ -81,17 +81,17 @@ TEST_CASE("an exception that leaves background work is logged under its name and
         "Background coroutines that ended with an exception", {{"name", "broken worker"}});
     const auto before = count.value();
     testkit::run(loop, []() -> async::task<void> {
-        async::task_group gate{co_await async::this_executor()};
-        gate.spawn("broken worker", []() -> async::task<void> {
+        async::task_group tasks{co_await async::this_executor()};
+        tasks.spawn("broken worker", []() -> async::task<void> {
             co_await testkit::yield();
             throw std::runtime_error("the disk is full");
         });
-        gate.spawn("broken worker", []() -> async::task<void> { throw std::logic_error("at once"); });
-        gate.spawn("broken worker", []() -> async::task<void> {
+        tasks.spawn("broken worker", []() -> async::task<void> { throw std::logic_error("at once"); });
+        tasks.spawn("broken worker", []() -> async::task<void> {
             co_await testkit::yield();
             throw 42;
         });
-        co_await gate.close(false);
+        co_await tasks.close(/*cancel=*/false);
     });
     for (const auto* part : {"broken worker", "the disk is full", "at once", "\"level\":\"error\""})
         CHECK(log.has(part));
@@ -103,8 +103,8 @@ TEST_CASE("an exception while closing is still a failure")
     boost::asio::io_context loop;
     const testkit::captured_log log;
     testkit::run(loop, []() -> async::task<void> {
-        async::task_group gate{co_await async::this_executor()};
-        gate.spawn("breaks on exit", []() -> async::task<void> {
+        async::task_group tasks{co_await async::this_executor()};
+        tasks.spawn("breaks on exit", []() -> async::task<void> {
             try {
                 co_await async::sleep_for(1h);
             }
@@ -113,7 +113,7 @@ TEST_CASE("an exception while closing is still a failure")
             }
         });
         co_await testkit::yield();
-        co_await gate.close();
+        co_await tasks.close();
     });
     CHECK(log.has("could not clean up"));
 }
@@ -123,18 +123,18 @@ TEST_CASE("captures of the body live as long as the coroutine")
     boost::asio::io_context loop;
     std::weak_ptr<int> watched;
     testkit::run(loop, [&]() -> async::task<void> {
-        async::task_group gate{co_await async::this_executor()};
+        async::task_group tasks{co_await async::this_executor()};
         int seen = 0;
         {
             const auto held = std::make_shared<int>(7);
             watched = held;
-            gate.spawn("holder", [held, &seen]() -> async::task<void> {
+            tasks.spawn("holder", [held, &seen]() -> async::task<void> {
                 co_await async::sleep_for(5ms); // takes time
                 seen = *held;
             });
         }
         CHECK_FALSE(watched.expired());
-        co_await gate.close(false);
+        co_await tasks.close(/*cancel=*/false);
         CHECK(seen == 7);
     });
     CHECK(watched.expired());

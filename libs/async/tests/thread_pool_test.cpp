@@ -45,9 +45,9 @@ TEST_CASE("work is rejected at once when the queue is full; queued work runs to 
             opened.wait();
             return ++ran;
         };
-        async::task_group gate{co_await async::this_executor()};
+        async::task_group tasks{co_await async::this_executor()};
         for (int i = 0; i < 2; ++i) // one runs, one waits
-            gate.spawn("work", [&]() -> async::task<void> { co_await pool.run(work); });
+            tasks.spawn("work", [&]() -> async::task<void> { co_await pool.run(work); });
         co_await testkit::yield();
         bool refused = false;
         try {
@@ -59,7 +59,7 @@ TEST_CASE("work is rejected at once when the queue is full; queued work runs to 
         CHECK(refused);
         open.set_value();
         co_await pool.stop();
-        co_await gate.close(false);
+        co_await tasks.close(/*cancel=*/false);
         CHECK(ran == 2);
         refused = false;
         try {

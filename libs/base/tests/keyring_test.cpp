@@ -134,7 +134,7 @@ TEST_CASE("a bad SECRET_KEY is rejected with its error and without its value")
     CHECK_THROWS_WITH(make_keyring(key + "," + key), Contains("duplicate"));
 }
 
-TEST_CASE("secrets compare in constant time and by content")
+TEST_CASE("secrets compare by content")
 {
     CHECK(base::secret{"abc"} == base::secret{"abc"});
     CHECK_FALSE(base::secret{"abc"} == base::secret{"abd"});

@@ -11,7 +11,7 @@ namespace {
 
 const base::secret key{"KEY-0123456789"};
 const base::secret code{"012345678"};
-const base::secret nobody;
+const base::secret no_code;
 
 answers::raw_response make_raw_response(int status, std::string_view body)
 {
@@ -35,7 +35,7 @@ call_result<void> parse_as_revoke(int status, std::string_view body)
 
 call_result<std::vector<listed_buyer>> parse_as_buyer_list(int status, std::string_view body)
 {
-    const answers::redacted_secrets secrets{key, nobody};
+    const answers::redacted_secrets secrets{key, no_code};
     return answers::parse_buyer_list(make_raw_response(status, body), secrets);
 }
 
@@ -139,25 +139,25 @@ TEST_CASE("the API key and the code are redacted from provider messages")
     CHECK(text.find('\n') == std::string::npos);
 }
 
-TEST_CASE("any provider message becomes one line that a link to its cause page can quote")
+TEST_CASE("a provider message becomes one trimmed line of at most 300 bytes")
 {
-    const auto words = [](const std::string& message) {
+    const auto cleaned_message = [](const std::string& message) {
         const auto a = parse_as_grant(200, R"({"Status":"Failed","Message":")" + message + "\"}");
         REQUIRE_FALSE(a.has_value());
         return a.error().message;
     };
     const std::string latin(400, 'x');
-    CHECK(words(latin) == latin.substr(0, 297) + "…");
-    CHECK(words(latin.substr(0, 300)) == latin.substr(0, 300));
-    CHECK(words(latin.substr(0, 295) + "  " + latin) == latin.substr(0, 295) + "…");
+    CHECK(cleaned_message(latin) == latin.substr(0, 297) + "…");
+    CHECK(cleaned_message(latin.substr(0, 300)) == latin.substr(0, 300));
+    CHECK(cleaned_message(latin.substr(0, 295) + "  " + latin) == latin.substr(0, 295) + "…");
     std::string cyrillic;
     for (int i = 0; i < 400; ++i)
         cyrillic += "я";
-    CHECK(words(cyrillic) == cyrillic.substr(0, 296) + "…"); // between characters
-    CHECK(words(" \\tMedia is closed \\n") == "Media is closed");
-    CHECK(words("\\u00d1\\u0080") == "Ñ"); // a control character behind it
-    CHECK(words(" ") == "rejected with no reason given");
-    CHECK(words("") == "rejected with no reason given");
+    CHECK(cleaned_message(cyrillic) == cyrillic.substr(0, 296) + "…"); // between characters
+    CHECK(cleaned_message(" \\tMedia is closed \\n") == "Media is closed");
+    CHECK(cleaned_message("\\u00d1\\u0080") == "Ñ"); // a control character behind it
+    CHECK(cleaned_message(" ") == "rejected with no reason given");
+    CHECK(cleaned_message("") == "rejected with no reason given");
 }
 
 TEST_CASE("deleting a buyer that does not exist succeeds")
@@ -234,8 +234,8 @@ TEST_CASE("entries without a code are left out")
 
 TEST_CASE("video details are parsed in every response format")
 {
-    const answers::redacted_secrets secrets{key, nobody};
-    const auto about = [&](std::string_view body) {
+    const answers::redacted_secrets secrets{key, no_code};
+    const auto parse_details = [&](std::string_view body) {
         return answers::parse_video_details(make_raw_response(200, body), secrets);
     };
     const auto one = R"({"Code":"AbCd1234","Duration":"600","Poster":{"Url":"https://cdn/AbCd1234.jpg"}})";
@@ -243,16 +243,16 @@ TEST_CASE("video details are parsed in every response format")
         {R"({"Medias":[)" + std::string(one) + "]}", R"({"Medias":{"Item":[)" + std::string(one) + "]}}",
             R"({"Medias":{"Item":)" + std::string(one) + "}}"})
     {
-        const auto seen = about(body);
+        const auto seen = parse_details(body);
         REQUIRE((seen.has_value() && seen->size() == 1));
         CHECK(seen->front().media == "AbCd1234");
         CHECK(seen->front().seconds == 600);
         CHECK(seen->front().poster_url == "https://cdn/AbCd1234.jpg");
     }
-    const auto bare = about(R"({"Medias":[{"Code":"AbCd1234","Duration":0,"Poster":null}]})");
+    const auto bare = parse_details(R"({"Medias":[{"Code":"AbCd1234","Duration":0,"Poster":null}]})");
     CHECK((bare->front().poster_url.empty() && !bare->front().seconds));
-    CHECK(about(R"({"Medias":""})")->empty());
-    CHECK(outcome_of(about(R"({"Status":"Failed","Message":"Invalid API key"})")) == "misconfigured");
-    CHECK(about(R"({"Status":"Success"})")->empty());
-    CHECK(outcome_of(about(R"({"Status":"Success","Videos":[{"Code":"AbCd1234"}]})")) == "unknown");
+    CHECK(parse_details(R"({"Medias":""})")->empty());
+    CHECK(outcome_of(parse_details(R"({"Status":"Failed","Message":"Invalid API key"})")) == "misconfigured");
+    CHECK(parse_details(R"({"Status":"Success"})")->empty());
+    CHECK(outcome_of(parse_details(R"({"Status":"Success","Videos":[{"Code":"AbCd1234"}]})")) == "unknown");
 }

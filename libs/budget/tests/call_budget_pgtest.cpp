@@ -19,12 +19,12 @@ namespace {
 
 constexpr std::size_t urgent = 0, usual = 1;
 
-settings make_settings(double per_second, int at_once_in_all)
+settings make_settings(double per_second, int max_concurrent_calls)
 {
     settings out;
     out.provider = "shop";
     out.per_second = per_second;
-    out.max_concurrent = out.max_concurrent_total = at_once_in_all;
+    out.max_concurrent = out.max_concurrent_total = max_concurrent_calls;
     out.priorities = {{"urgent", true, 15s, 2s}, {"usual"}};
     out.lease = 60s;
     return out;
@@ -85,17 +85,17 @@ struct fixture : testkit::database
 // Acquires a permit, records that, and holds it until the test releases it.
 struct caller
 {
-    bool is_in = false;
+    bool has_permit = false;
     bool failed = false;
-    permit mine;
+    permit own_slot;
 };
 
 async::task<void> call(call_budget& budget, std::size_t priority, caller& state)
 {
     try {
         auto entered = co_await budget.acquire(priority);
-        state.mine = std::move(entered.value());
-        state.is_in = true;
+        state.own_slot = std::move(entered.value());
+        state.has_permit = true;
     }
     catch (const base::dependency_down&) {
         state.failed = true;
@@ -121,11 +121,11 @@ TEST_CASE_METHOD(fixture, "the concurrency limit holds across all instances")
     wait_until([&] {
         return query_value("select bool_or(waiting_since is not null) from learning.call_holders") == "t";
     });
-    CHECK_FALSE(waiting.is_in);
+    CHECK_FALSE(waiting.has_permit);
     second_permit.release(); // on the other instance
-    wait_until([&] { return waiting.is_in; });
+    wait_until([&] { return waiting.has_permit; });
     CHECK(held_slots() == 2);
-    waiting.mine.release();
+    waiting.own_slot.release();
     first_permit.release();
     wait_until([&] { return held_slots() == 0; });
 }
@@ -135,11 +135,12 @@ TEST_CASE_METHOD(fixture, "starts are spaced by the rate, over all instances")
     auto& first = add_instance(20, 8);
     auto& second = add_instance(20, 8);
     std::vector<caller> callers(6);
-    const auto began = std::chrono::system_clock::now(); // as the database, which keeps the pause
+    const auto began = std::chrono::system_clock::now(); // the budget is timed by the database's wall clock
     for (std::size_t i = 0; i < callers.size(); ++i)
         begin(loop, i % 2 == 0 ? first : second, usual, callers[i]);
     wait_until([&] {
-        return std::all_of(callers.begin(), callers.end(), [](const caller& state) { return state.is_in; });
+        return std::all_of(
+            callers.begin(), callers.end(), [](const caller& state) { return state.has_permit; });
     });
     // Five gaps of 50 ms; lateness of 50 ms may be made up for once.
     CHECK(std::chrono::system_clock::now() - began >= 195ms);
@@ -151,15 +152,15 @@ TEST_CASE_METHOD(fixture, "instances that always want more take turns")
     auto& second = add_instance(10'000, 1);
     std::vector<int> order;
     int working = 4;
-    const auto work = [&](call_budget& budget, int who) -> async::task<void> {
+    const auto work = [&](call_budget& budget, int instance_number) -> async::task<void> {
         while (order.size() < 40) {
             auto entered = co_await budget.acquire(usual);
-            order.push_back(who);
+            order.push_back(instance_number);
             co_await async::sleep_for(5ms); // takes time
         }
         --working;
     };
-    for (int i = 0; i < 2; ++i) { // nobody is ever alone in its queue
+    for (int i = 0; i < 2; ++i) { // two workers each, so that each instance always has a waiting caller
         boost::asio::co_spawn(loop, work(first, 1), boost::asio::detached);
         boost::asio::co_spawn(loop, work(second, 2), boost::asio::detached);
     }
@@ -183,7 +184,8 @@ TEST_CASE_METHOD(fixture, "callers that come together share their statements")
     for (auto& c : callers)
         begin(loop, budget, usual, c);
     wait_until([&] {
-        return std::all_of(callers.begin(), callers.end(), [](const caller& state) { return state.is_in; });
+        return std::all_of(
+            callers.begin(), callers.end(), [](const caller& state) { return state.has_permit; });
     });
     CHECK(statements() - before == 2); // the first did not know yet that others would come
 }
@@ -195,15 +197,15 @@ TEST_CASE_METHOD(fixture, "an urgent caller goes ahead of the others")
     std::vector<caller> others(3);
     for (auto& c : others)
         begin(loop, budget, usual, c);
-    caller person;
-    begin(loop, budget, urgent, person);
+    caller urgent_caller;
+    begin(loop, budget, urgent, urgent_caller);
     own_permit.release();
-    wait_until([&] { return person.is_in; });
-    CHECK(std::none_of(others.begin(), others.end(), [](const caller& state) { return state.is_in; }));
-    person.mine.release();
+    wait_until([&] { return urgent_caller.has_permit; });
+    CHECK(std::none_of(others.begin(), others.end(), [](const caller& state) { return state.has_permit; }));
+    urgent_caller.own_slot.release();
     for (auto& c : others) {
-        wait_until([&] { return c.is_in; });
-        c.mine.release();
+        wait_until([&] { return c.has_permit; });
+        c.own_slot.release();
     }
 }
 
@@ -212,8 +214,8 @@ TEST_CASE_METHOD(fixture, "an urgent call of one instance goes ahead of the othe
     auto& first = add_instance(10'000, 1);
     auto& second = add_instance(10'000, 1);
     auto own_permit = acquire(first);
-    caller person, other;
-    begin(loop, second, urgent, person);
+    caller urgent_caller, other;
+    begin(loop, second, urgent, urgent_caller);
     wait_until([&] {
         return query_value("select urgent_priority_until > clock_timestamp() from learning.call_budgets"
                            " where provider = 'shop'") == "t";
@@ -222,17 +224,17 @@ TEST_CASE_METHOD(fixture, "an urgent call of one instance goes ahead of the othe
     sql("update learning.call_budgets set urgent_priority_until = clock_timestamp() + interval '3 seconds'");
     begin(loop, first, usual, other);
     own_permit.release();
-    wait_until([&] { return person.is_in; });
-    CHECK_FALSE(other.is_in);
-    person.mine.release();
-    wait_until([&] { return other.is_in; });
+    wait_until([&] { return urgent_caller.has_permit; });
+    CHECK_FALSE(other.has_permit);
+    urgent_caller.own_slot.release();
+    wait_until([&] { return other.has_permit; });
 }
 
 TEST_CASE_METHOD(fixture, "a pause applies to all instances")
 {
     auto& first = add_instance(10'000, 4);
     auto& second = add_instance(10'000, 4);
-    const auto began = std::chrono::system_clock::now(); // as the database, which keeps the pause
+    const auto began = std::chrono::system_clock::now(); // the budget is timed by the database's wall clock
     testkit::run(loop, [&]() { return first.pause(300ms); });
     testkit::run(loop, [&]() { return second.pause(10ms); }); // a shorter one takes nothing away
     auto a = acquire(second, urgent);
@@ -297,7 +299,8 @@ TEST_CASE_METHOD(fixture, "a worker that repeatedly takes all slots does not sta
         budget.return_unused(urgent, all.calls);
         const auto again = co_await budget.try_acquire(urgent, 64);
         CHECK(again.calls == 3);
-        CHECK(free_slot_notifications == 0); // it would come again for nothing
+        CHECK(free_slot_notifications ==
+              0); // the freed slot is for the waiting caller, so the worker is not woken
         budget.return_unused(urgent, again.calls);
     });
     wait_until([&] { return has_entered; });
@@ -335,13 +338,13 @@ TEST_CASE_METHOD(fixture, "stopping releases all waiting callers")
 {
     auto& budget = add_instance(10'000, 1);
     auto own_permit = acquire(budget);
-    caller waiting, person, late;
+    caller waiting, urgent_caller, late;
     begin(loop, budget, usual, waiting);
-    begin(loop, budget, urgent, person);
+    begin(loop, budget, urgent, urgent_caller);
     wait_until([&] { return held_slots() == 1; });
     budget.reject_new_calls();
     begin(loop, budget, usual, late);
-    wait_until([&] { return waiting.failed && person.failed && late.failed; });
+    wait_until([&] { return waiting.failed && urgent_caller.failed && late.failed; });
 }
 
 TEST_CASE_METHOD(fixture, "a worker learns how many calls it may make, and how many are kept for urgent ones")
@@ -356,7 +359,7 @@ TEST_CASE_METHOD(fixture, "a worker learns how many calls it may make, and how m
     wait_until([&] { return try_acquire(budget, usual, 1).calls == 1; });
     const auto none = try_acquire(budget, usual, 1);
     CHECK(none.calls == 0);
-    CHECK(none.retry_in == 0ms); // when somebody has ended
+    CHECK(none.retry_in == 0ms); // no timer: on_capacity_free() reports the next free slot
     wait_until([&] { return try_acquire(budget, urgent, 1).calls == 1; });
     CHECK(woken == 0);
     budget.finish_call(usual);

@@ -14,7 +14,7 @@ namespace {
 
 const auto noon = *base::parse_iso8601("2026-03-01T12:00:00Z");
 
-constexpr std::int64_t opens_to_all = 99; // a module
+constexpr std::int64_t always_open_module = 99;
 
 // A student who has done everything but the tasks of the lesson.
 access_trail make_trail()
@@ -64,26 +64,26 @@ trail_grant& add_grant(access_trail& trail, grant_state state, std::string subsc
 void evaluate_trail(access_trail& trail)
 {
     std::vector<lesson> structure;
-    student_status who;
+    student_status student_facts;
     if (trail.previous) {
         structure.push_back(*trail.previous);
-        who.lessons.emplace_back();
+        student_facts.lessons.emplace_back();
     }
     structure.push_back(trail.lesson);
     std::vector<access_rule> rules;
     if (trail.rule.scope)
         rules.push_back({rule_scope::lesson, trail.lesson.id, trail.rule.rule, trail.rule.days});
-    rules.push_back({rule_scope::module, opens_to_all, rule_kind::always, {}});
-    who.has_account = trail.student.user_id.has_value();
-    who.stepik_user_id = trail.student.stepik_user_id;
-    who.has_code = trail.student.has_code;
-    who.is_closed = trail.closure.has_value();
+    rules.push_back({rule_scope::module, always_open_module, rule_kind::always, {}});
+    student_facts.has_account = trail.student.user_id.has_value();
+    student_facts.stepik_user_id = trail.student.stepik_user_id;
+    student_facts.has_code = trail.student.has_code;
+    student_facts.is_closed = trail.closure.has_value();
     if (trail.enrollment) {
-        who.joined_at = trail.enrollment->joined_at;
-        who.has_left = trail.enrollment->left_at.has_value();
-        who.teaches = trail.enrollment->is_teacher;
+        student_facts.joined_at = trail.enrollment->joined_at;
+        student_facts.has_left = trail.enrollment->left_at.has_value();
+        student_facts.teaches = trail.enrollment->is_teacher;
     }
-    auto& status = who.lessons.emplace_back();
+    auto& status = student_facts.lessons.emplace_back();
     status.passed = trail.progress && trail.progress->passed;
     status.in_review = trail.progress && trail.progress->in_review;
     for (const auto& grant : trail.grants) {
@@ -95,9 +95,9 @@ void evaluate_trail(access_trail& trail)
         status.manual = trail.decision->open ? manual_override::granted : manual_override::locked;
     else if (!trail.grants.empty() && trail.grants.back().state == grant_state::revoked)
         status.manual = manual_override::locked;
-    trail.verdict =
-        evaluate_access(trail.course, unlock_conditions_of(structure, rules, trail.media), who, trail.now)
-            .back();
+    trail.verdict = evaluate_access(
+        trail.course, unlock_conditions_of(structure, rules, trail.media), student_facts, trail.now)
+                        .back();
 }
 
 access_explanation explain(
@@ -118,7 +118,7 @@ void begin_theory_at(access_trail& trail, base::time_point begins_at)
 {
     trail.lesson.gradable_steps = 0;
     trail.lesson.begins_at = begins_at;
-    trail.previous->module_id = opens_to_all;
+    trail.previous->module_id = always_open_module;
 }
 
 struct row
@@ -244,13 +244,13 @@ TEST_CASE("a lesson is at exactly one stage")
         {"the one before it is open, or on its way",
             [](access_trail& trail) {
                 trail.rule = {rule_kind::with_previous, rule_scope::lesson, 7, {}};
-                trail.previous->module_id = opens_to_all;
+                trail.previous->module_id = always_open_module;
             },
             stage::waits_for_previous},
         {"it was decided to be open with the one before it",
             [](access_trail& trail) {
                 trail.rule = {rule_kind::with_previous, rule_scope::lesson, 7, {}};
-                trail.previous->module_id = opens_to_all;
+                trail.previous->module_id = always_open_module;
                 trail.decision.emplace();
                 trail.decision->open = true;
             },
@@ -466,14 +466,15 @@ TEST_CASE("a teacher with permission gets a link to unlock lessons for themselve
 {
     auto trail = make_trail();
     trail.enrollment->is_teacher = true;
-    const auto asks = explain("en", trail, stage::teaches);
-    CHECK(asks.sentence == "You teach this course, so Stepik does not track your progress.");
-    CHECK(asks.action == "Ask the course author to unlock lessons for you.");
-    CHECK_FALSE(asks.link);
+    const auto without_permission = explain("en", trail, stage::teaches);
+    CHECK(without_permission.sentence == "You teach this course, so Stepik does not track your progress.");
+    CHECK(without_permission.action == "Ask the course author to unlock lessons for you.");
+    CHECK_FALSE(without_permission.link);
     trail.may_open_own = true;
-    const auto may = explain("en", trail, stage::teaches);
-    CHECK(may.action == "Grant yourself access to the lessons you need.");
-    CHECK(may.link == "/admin/students/" + base::to_string(*trail.student.user_id) + "#course-247644");
+    const auto with_permission = explain("en", trail, stage::teaches);
+    CHECK(with_permission.action == "Grant yourself access to the lessons you need.");
+    CHECK(with_permission.link ==
+          "/admin/students/" + base::to_string(*trail.student.user_id) + "#course-247644");
 }
 
 TEST_CASE("a student who has to buy gets a link to the shop")
@@ -578,7 +579,7 @@ TEST_CASE("the advice to contact the author includes the contact")
     CHECK_FALSE(explain("en", trail, stage::steps_missing).to_author);
 }
 
-TEST_CASE("a student without a linked Stepik account gets a link to link one")
+TEST_CASE("a student without a Stepik account is told how to connect one")
 {
     const auto trail = make_trail();
     const std::string profile = "https://example.org/profile/identities";

@@ -42,7 +42,8 @@ dashboard_view home_with(std::vector<course_view> all, std::vector<library_item>
     return out;
 }
 
-// A star marks a primary action.
+// The page from top to bottom: the urgent rows, a "[]" for each course, then the later rows. "*" marks the primary
+// action.
 std::string outline_of(const dashboard_view& home)
 {
     std::string out;

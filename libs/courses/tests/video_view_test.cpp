@@ -23,41 +23,45 @@ access_trail lesson_of_two_parts()
 TEST_CASE("a video resumes in the part that was not watched to the end")
 {
     auto trail = lesson_of_two_parts();
-    auto view = make_video_view(trail, true);
+    auto view = make_video_view(trail, /*is_open=*/true);
     CHECK((view.part == 1 && view.position == 0 && view.seconds == 1800 && view.poster == "/posters/1"));
 
-    trail.watching = {{1, 0, true}, {2, 760, false}};
-    view = make_video_view(trail, true);
+    trail.watching = {
+        {.part = 1, .position = 0, .to_the_end = true}, {.part = 2, .position = 760, .to_the_end = false}};
+    view = make_video_view(trail, /*is_open=*/true);
     CHECK((view.part == 2 && view.position == 760 && view.poster == "/posters/2" && !view.is_watched));
 
-    trail.watching[1] = {2, 0, true};
-    view = make_video_view(trail, true);
-    CHECK((view.part == 1 && view.position == 0 && view.is_watched)); // once more
+    trail.watching[1] = {.part = 2, .position = 0, .to_the_end = true};
+    view = make_video_view(trail, /*is_open=*/true);
+    CHECK((view.part == 1 && view.position == 0 && view.is_watched)); // a watched video starts again
 }
 
 TEST_CASE("a video resumes in the part that was seen last, also on a second viewing")
 {
     auto lesson = lesson_of_two_parts();
     const coursegate::base::time_point later(std::chrono::hours(1));
-    lesson.watching = {{2, 84, false, later}}; // the first part was skipped
-    CHECK(make_video_view(lesson, true).part == 2);
+    lesson.watching = {
+        {.part = 2, .position = 84, .to_the_end = false, .last_at = later}}; // the first part was skipped
+    CHECK(make_video_view(lesson, /*is_open=*/true).part == 2);
 
-    lesson.watching = {{1, 0, true}, {2, 84, true, later}};
-    const auto video = make_video_view(lesson, true);
+    lesson.watching = {{.part = 1, .position = 0, .to_the_end = true},
+        {.part = 2, .position = 84, .to_the_end = true, .last_at = later}};
+    const auto video = make_video_view(lesson, /*is_open=*/true);
     CHECK((video.part == 2 && video.position == 84 && video.elapsed == 684 && video.is_watched));
 
-    lesson.watching = {{1, 0, true, later}, {2, 0, true}};
-    CHECK(make_video_view(lesson, true).part == 2);
+    lesson.watching = {{.part = 1, .position = 0, .to_the_end = true, .last_at = later},
+        {.part = 2, .position = 0, .to_the_end = true}};
+    CHECK(make_video_view(lesson, /*is_open=*/true).part == 2);
 }
 
 TEST_CASE("a locked lesson shows no poster, and a partly known duration is omitted")
 {
     auto t = lesson_of_two_parts();
     t.media[1].seconds.reset();
-    const auto v = make_video_view(t, false);
+    const auto v = make_video_view(t, /*is_open=*/false);
     CHECK(v.poster.empty());
     CHECK(v.seconds == 0);
-    CHECK_FALSE(make_video_view(access_trail(), true).is_watched);
+    CHECK_FALSE(make_video_view(access_trail(), /*is_open=*/true).is_watched);
 }
 
 TEST_CASE("a video position is formatted as in a player")

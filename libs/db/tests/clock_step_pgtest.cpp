@@ -29,15 +29,15 @@ extern "C" std::time_t time(std::time_t* copy) noexcept
 TEST_CASE("a clock that is set forward while a connection is being made is no timeout")
 {
     fixture fixture;
-    testkit::tcp_proxy between(fixture.empty.url());
-    fixture.options.url = base::secret(between.url(fixture.empty.url()));
-    between.pause();
-    between.set_delay(20ms); // no response is there when libpq first looks for it
+    testkit::tcp_proxy proxy(fixture.empty.url());
+    fixture.options.url = base::secret(proxy.url(fixture.empty.url()));
+    proxy.pause();
+    proxy.set_delay(20ms); // no response is there when libpq first looks for it
     auto connected =
         std::async(std::launch::async, [&] { db::session(fixture.options).execute_plain("select"); });
-    REQUIRE(testkit::eventually(20s, [&] { return between.accepted_connections() > 0; }));
+    REQUIRE(testkit::eventually(20s, [&] { return proxy.accepted_connections() > 0; }));
     seconds_ahead = 12;
-    between.resume();
+    proxy.resume();
     CHECK_NOTHROW(connected.get());
     seconds_ahead = 0;
 }

@@ -25,7 +25,7 @@ struct planning_session
             [&](db::transaction& tx) { return std::string(tx.exec(statement, params...)[0][0].c_str()); });
     }
 
-    // The number of kept plans, and of the executions that were planned for their arguments instead.
+    // "<kept plans> <executions that were planned anew for their arguments>". Without kept plans it is "0 ".
     std::string plans()
     {
         return value_of({"test.plans",
@@ -37,7 +37,7 @@ struct planning_session
         return value_of({"test.mode", "select current_setting('plan_cache_mode')"});
     }
 
-    testkit::database empty{false};
+    testkit::database empty{/*migrated=*/false};
     db::session session;
 };
 

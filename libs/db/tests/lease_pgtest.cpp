@@ -41,7 +41,7 @@ struct lease_fixture
         });
     }
 
-    testkit::database empty{false};
+    testkit::database empty{/*migrated=*/false};
 };
 
 } // namespace

@@ -31,7 +31,7 @@ std::vector<db::migration> two_migrations()
 
 TEST_CASE("migrations run once, in order, in their own schema")
 {
-    testkit::database empty(false);
+    testkit::database empty(/*migrated=*/false);
     auto& owner = empty.owner();
     const auto first = db::migrate(owner, two_migrations());
     REQUIRE(first.size() == 2);
@@ -54,7 +54,7 @@ TEST_CASE("a database that cannot handle Unicode is rejected and left unchanged"
             "encoding SQL_ASCII"},
         {"drop collation \"und-x-icu\"", "without ICU"},
     }));
-    testkit::database empty(false);
+    testkit::database empty(/*migrated=*/false);
     empty.sql(damage);
     db::settings settings;
     settings.url = base::secret(empty.url());
@@ -65,7 +65,7 @@ TEST_CASE("a database that cannot handle Unicode is rejected and left unchanged"
 
 TEST_CASE("a database whose applied migrations differ from the files is rejected and left unchanged")
 {
-    testkit::database empty(false);
+    testkit::database empty(/*migrated=*/false);
     auto& owner = empty.owner();
     db::migrate(owner, two_migrations());
 
@@ -98,7 +98,7 @@ TEST_CASE("a database whose applied migrations differ from the files is rejected
 
 TEST_CASE("a migration that fails leaves nothing of itself and all before it")
 {
-    testkit::database empty(false);
+    testkit::database empty(/*migrated=*/false);
     auto& owner = empty.owner();
     auto all = two_migrations();
     all.push_back({"learning", "0003_break.sql", "create table half (id int); select nonsense"});
@@ -119,7 +119,7 @@ TEST_CASE("a migration that fails leaves nothing of itself and all before it")
 
 TEST_CASE("a migration waits for a long-running reader of its table, and keeps no other reader waiting")
 {
-    testkit::database empty(false);
+    testkit::database empty(/*migrated=*/false);
     db::migrate(empty.owner(), two_migrations());
     db::settings settings;
     settings.url = base::secret(empty.url());
@@ -146,7 +146,7 @@ TEST_CASE("a migration waits for a long-running reader of its table, and keeps n
 
 TEST_CASE("several runs at once apply each file once")
 {
-    testkit::database empty(false);
+    testkit::database empty(/*migrated=*/false);
     std::vector<db::migration> all;
     for (int i = 1; i <= 12; ++i)
         all.push_back({"learning", "00" + std::to_string(10 + i) + "_x.sql",
@@ -174,7 +174,7 @@ TEST_CASE("several runs at once apply each file once")
 
 TEST_CASE("a repeatable migration runs again after a change to it or to what it may read")
 {
-    testkit::database empty(false);
+    testkit::database empty(/*migrated=*/false);
     auto all = two_migrations();
     all.push_back({"learning", "sql/010_a.sql", "create or replace view a as select * from lessons"});
     all.push_back({"access", "sql/010_b.sql", "create or replace view b as select * from learning.a"});
@@ -196,7 +196,7 @@ TEST_CASE("a repeatable migration runs again after a change to it or to what it 
 
 TEST_CASE("a database of a newer version keeps its definitions, and gets no migration")
 {
-    testkit::database empty(false);
+    testkit::database empty(/*migrated=*/false);
     auto older = two_migrations();
     older.push_back({"learning", "sql/010_a.sql", "create or replace view a as select 1 as n"});
     auto newer = older;

@@ -41,7 +41,7 @@ struct fixture
             [](db::transaction& tx) { return db::get<std::int64_t>(tx.exec(count_items)[0], "n"); });
     }
 
-    testkit::database empty{false};
+    testkit::database empty{/*migrated=*/false};
     db::settings options;
     boost::asio::io_context loop;
 };

@@ -42,7 +42,7 @@ bool run_concurrently(fixture& fixture, db::pool& pool, int count)
 
 TEST_CASE("an idle pool keeps its first connection, and opens the others when they are needed", "[idle]")
 {
-    fixture fixture(4);
+    fixture fixture(/*connections=*/4);
     fixture.options.idle_timeout = 200ms;
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     const auto backends = [](db::transaction& tx) {

@@ -18,10 +18,10 @@ using namespace coursegate::db::tests;
 TEST_CASE("calls fail as unavailable within seconds during an outage, and the pool reconnects")
 {
     fixture fixture;
-    testkit::tcp_proxy between(fixture.empty.url());
-    fixture.options.url = base::secret(between.url(fixture.empty.url()));
+    testkit::tcp_proxy proxy(fixture.empty.url());
+    fixture.options.url = base::secret(proxy.url(fixture.empty.url()));
     db::pool pool(fixture.loop.get_executor(), fixture.options);
-    between.set_refusing(true);
+    proxy.set_refusing(true);
 
     const auto began = std::chrono::steady_clock::now();
     CHECK_THROWS_AS(testkit::run(fixture.loop, [&] { return pool.start(); }), db::unavailable);
@@ -29,18 +29,18 @@ TEST_CASE("calls fail as unavailable within seconds during an outage, and the po
     CHECK_FALSE(pool.check().ok);
     CHECK_FALSE(pool.check().detail.empty());
 
-    between.set_refusing(false);
+    proxy.set_refusing(false);
     transact(fixture.loop, pool, [](db::transaction& tx) { tx.exec(insert_item, 1, "one"); });
     CHECK(pool.check().ok);
 
     // A short absence (a restart) is waited out.
-    between.set_refusing(true);
-    between.reset_connections();
-    const auto before = between.accepted_connections();
+    proxy.set_refusing(true);
+    proxy.reset_connections();
+    const auto before = proxy.accepted_connections();
     std::thread back([&] {
-        // It has tried, and again.
-        testkit::eventually(3s, [&] { return between.accepted_connections() >= before + 3; });
-        between.set_refusing(false);
+        // Waits until the pool has retried.
+        testkit::eventually(3s, [&] { return proxy.accepted_connections() >= before + 3; });
+        proxy.set_refusing(false);
     });
     transact(fixture.loop, pool, [](db::transaction& tx) { tx.exec(insert_item, 2, "two"); });
     back.join();
@@ -51,22 +51,22 @@ TEST_CASE("calls fail as unavailable within seconds during an outage, and the po
 TEST_CASE("connection attempts to a refusing server are throttled, however many callers wait")
 {
     fixture fixture;
-    testkit::tcp_proxy between(fixture.empty.url());
-    fixture.options.url = base::secret(between.url(fixture.empty.url()) + "_of_nobody");
+    testkit::tcp_proxy proxy(fixture.empty.url());
+    fixture.options.url = base::secret(proxy.url(fixture.empty.url()) + "_of_nobody");
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     const auto check = [&] {
         transact(fixture.loop, pool, [](db::transaction& tx) { tx.exec(count_items); });
     };
     CHECK_THROWS_AS(check(), db::unavailable);
-    const auto before = between.accepted_connections();
+    const auto before = proxy.accepted_connections();
     CHECK(before < 20);
     CHECK_THROWS_AS(check(), db::unavailable); // three seconds
-    // Each try is two: the second finds out whether anybody is there.
-    CHECK(between.accepted_connections() <= before + 8);
+    // Each attempt opens two connections: the second checks whether the server is up at all.
+    CHECK(proxy.accepted_connections() <= before + 8);
     stop(fixture.loop, pool);
 }
 
-TEST_CASE("a wrong password is reported with the server's message, without the password")
+TEST_CASE("a connection error does not show the password")
 {
     fixture fixture;
     auto wrong = fixture.options;
@@ -82,7 +82,7 @@ TEST_CASE("a wrong password is reported with the server's message, without the p
 
 TEST_CASE("a statement that takes too long is ended by the server and not repeated")
 {
-    fixture fixture(1, 200ms);
+    fixture fixture(/*connections=*/1, 200ms);
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     int runs = 0;
     constexpr db::statement wait{"test.wait", "select pg_advisory_xact_lock(1)"};
@@ -118,7 +118,7 @@ TEST_CASE("every connection carries its name, path, zone and limits")
 
 TEST_CASE("a migration under a prepared statement does not disturb it")
 {
-    fixture fixture(1);
+    fixture fixture(/*connections=*/1);
     fixture.empty.owner().transact([](db::transaction& tx) { tx.exec(insert_item, 1, "one"); });
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     constexpr db::statement all{"test.all", "select * from items"};
@@ -132,7 +132,7 @@ TEST_CASE("a migration under a prepared statement does not disturb it")
 
 TEST_CASE("two texts under one statement name both run as written")
 {
-    fixture fixture(1);
+    fixture fixture(/*connections=*/1);
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     const auto value = [&](std::string sql) {
         return transact(fixture.loop, pool, [sql](db::transaction& tx) {
@@ -178,7 +178,7 @@ TEST_CASE("a statement that runs into its time limit is in the metrics and in th
     constexpr db::statement slow{"test.slow", "select pg_sleep(0.3)"};
     constexpr db::statement endless{"test.endless", "select pg_sleep(60)"};
 
-    fixture fixture(1, 3s);
+    fixture fixture(/*connections=*/1, 3s);
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     transact(fixture.loop, pool, [&](db::transaction& tx) { tx.exec(slow); });
     // Callers treat this timeout like a database outage.
@@ -193,9 +193,9 @@ TEST_CASE("a statement that runs into its time limit is in the metrics and in th
     CHECK(log.has("\"message\":\"slow statement\",\"query\":\"test.endless\""));
 }
 
-TEST_CASE("bodies run beside each other on as many connections as set, the rest wait")
+TEST_CASE("transactions run concurrently up to the pool's size, and the rest wait")
 {
-    fixture fixture(3);
+    fixture fixture(/*connections=*/3);
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     std::atomic<int> now{0}, peak{0}, ended{0};
     const auto run_one = [&]() -> async::task<void> {
@@ -219,7 +219,7 @@ TEST_CASE("bodies run beside each other on as many connections as set, the rest 
 
 TEST_CASE("stopping lets what was queued finish and refuses the rest")
 {
-    fixture fixture(1);
+    fixture fixture(/*connections=*/1);
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     std::atomic<int> ended{0};
     const auto run_one = [&](int id) -> async::task<void> {
@@ -297,15 +297,15 @@ TEST_CASE("values come back as they were sent")
 // 17 s of waiting for limits that are seconds by nature.
 TEST_CASE("an unresponsive server is disconnected after its own timeouts have passed", "[.long]")
 {
-    fixture fixture(1, 500ms);
-    testkit::tcp_proxy between(fixture.empty.url());
-    fixture.options.url = base::secret(between.url(fixture.empty.url()));
+    fixture fixture(/*connections=*/1, 500ms);
+    testkit::tcp_proxy proxy(fixture.empty.url());
+    fixture.options.url = base::secret(proxy.url(fixture.empty.url()));
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     testkit::run(fixture.loop, [&] { return pool.start(); });
-    between.pause();
+    proxy.pause();
     const auto body = [](db::transaction& tx) { tx.exec(insert_item, 1, "one"); };
     CHECK_THROWS_AS(testkit::run(fixture.loop, [&] { return pool.transact(body); }, 40s), db::unavailable);
-    between.resume();
+    proxy.resume();
     transact(fixture.loop, pool, body);
     CHECK(fixture.item_count() == 1);
     stop(fixture.loop, pool);

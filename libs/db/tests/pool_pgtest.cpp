@@ -209,21 +209,21 @@ TEST_CASE("two transactions that deadlock both succeed")
 TEST_CASE("a connection lost before COMMIT is replaced and the body runs again, once in effect")
 {
     fixture fixture;
-    testkit::tcp_proxy between(fixture.empty.url());
-    fixture.options.url = base::secret(between.url(fixture.empty.url()));
+    testkit::tcp_proxy proxy(fixture.empty.url());
+    fixture.options.url = base::secret(proxy.url(fixture.empty.url()));
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     int runs = 0;
     transact(fixture.loop, pool, [&](db::transaction& tx) {
         tx.exec(insert_item, 1, "one");
         if (++runs == 1)
-            between.reset_connections();
+            proxy.reset_connections();
         tx.exec(insert_item, 2, "two");
     });
     CHECK(runs == 2);
     CHECK(fixture.item_count() == 2);
 
     // Idle connections that died unseen (a restarted server) cost nothing either.
-    between.reset_connections();
+    proxy.reset_connections();
     transact(fixture.loop, pool, [](db::transaction& tx) { tx.exec(insert_item, 3, "three"); });
     CHECK(fixture.item_count() == 3);
     CHECK(pool.check().ok);
@@ -257,7 +257,7 @@ TEST_CASE("a lookup by key is planned again after it has been slow")
     // PostgreSQL calls an immutable function when it makes the plan.
     static constexpr db::statement look_up{
         "test.slow_lookup", "select pg_temp.planned_at() as planned_at from pg_sleep($1)"};
-    testkit::database empty{false};
+    testkit::database empty{/*migrated=*/false};
     empty.owner().transact([](db::transaction& tx) {
         tx.exec_script("create function pg_temp.planned_at() returns timestamptz immutable language plpgsql"
                        " as 'begin return clock_timestamp(); end'");
@@ -273,14 +273,14 @@ TEST_CASE("a lookup by key is planned again after it has been slow")
 TEST_CASE("pipelined statements return results in order, and fail as they do alone")
 {
     fixture fixture;
-    testkit::tcp_proxy between(fixture.empty.url());
-    fixture.options.url = base::secret(between.url(fixture.empty.url()));
+    testkit::tcp_proxy proxy(fixture.empty.url());
+    fixture.options.url = base::secret(proxy.url(fixture.empty.url()));
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     int runs = 0;
     transact(fixture.loop, pool, [&](db::transaction& tx) {
         tx.exec(count_items);
         if (++runs == 1)
-            between.reset_connections();
+            proxy.reset_connections();
         const auto found =
             tx.exec_batch("test.together", {{insert_item, {1, "it's \\ \"one\""}}, {count_items, {}},
                                                {insert_item, {2, "two"}}, {count_items, {}}});
@@ -311,7 +311,7 @@ TEST_CASE("pipelined statements return results in order, and fail as they do alo
 
 TEST_CASE("a backend ended by the administrator does not lose or repeat anything")
 {
-    fixture fixture(1);
+    fixture fixture(/*connections=*/1);
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     constexpr db::statement my_pid{"test.pid", "select pg_backend_pid() as pid"};
     constexpr db::statement end{"test.end", "select pg_terminate_backend($1)"};
@@ -331,7 +331,7 @@ TEST_CASE("a backend ended by the administrator does not lose or repeat anything
 
 TEST_CASE("a connection lost during COMMIT is in doubt and never retried")
 {
-    fixture fixture(1);
+    fixture fixture(/*connections=*/1);
     fixture.empty.owner().transact([](db::transaction& tx) {
         tx.exec_script(R"(
     create function wait_at_commit() returns trigger language plpgsql as
@@ -340,8 +340,8 @@ TEST_CASE("a connection lost during COMMIT is in doubt and never retried")
       for each row execute function wait_at_commit())");
     });
     fixture.empty.owner().execute_plain("select pg_advisory_lock(1)");
-    testkit::tcp_proxy between(fixture.empty.url());
-    fixture.options.url = base::secret(between.url(fixture.empty.url()));
+    testkit::tcp_proxy proxy(fixture.empty.url());
+    fixture.options.url = base::secret(proxy.url(fixture.empty.url()));
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     std::atomic<int> runs{0};
     std::thread cutter;
@@ -360,7 +360,7 @@ TEST_CASE("a connection lost during COMMIT is in doubt and never retried")
                         return db::get<bool>(other.exec(committing)[0], "yes");
                     });
                 });
-                between.reset_connections();
+                proxy.reset_connections();
             });
         });
         FAIL("committed");
@@ -377,7 +377,7 @@ TEST_CASE("a connection lost during COMMIT is in doubt and never retried")
 
 TEST_CASE("an asynchronous commit affects only one transaction")
 {
-    fixture fixture(1); // one connection: all see its settings
+    fixture fixture(/*connections=*/1); // one connection: all see its settings
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     constexpr db::statement waits{"test.waits", "select current_setting('synchronous_commit') as how"};
     const auto how = [&](const std::function<void(db::transaction&)>& first) {
@@ -395,7 +395,7 @@ TEST_CASE("an asynchronous commit affects only one transaction")
 
 TEST_CASE("the statements of a snapshot see one moment, and none may write")
 {
-    fixture fixture(1);
+    fixture fixture(/*connections=*/1);
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     const auto counted = [&](auto& how) {
         auto body = [&](db::transaction& tx) {
@@ -418,28 +418,29 @@ TEST_CASE("the statements of a snapshot see one moment, and none may write")
 
 TEST_CASE("autocommit commits one statement and rejects a second")
 {
-    fixture fixture(1);
+    fixture fixture(/*connections=*/1);
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     bool woken = false;
     pool.on_commit("items", [&] { woken = true; });
-    const auto alone = [&](auto body) {
+    const auto run_autocommit = [&](auto body) {
         return testkit::run(fixture.loop, [&] { return pool.autocommit(body); });
     };
 
-    const auto written = alone([](db::transaction& tx) {
+    const auto written = run_autocommit([](db::transaction& tx) {
         tx.wake_after_commit("items");
         return tx.exec(insert_item, 1, "one").affected_rows();
     });
     CHECK(written == 1);
     CHECK(woken);
     CHECK(fixture.item_count() == 1);
-    CHECK_THROWS_AS(alone([](db::transaction& tx) { return tx.exec(insert_item, 1, "again").size(); }),
+    CHECK_THROWS_AS(
+        run_autocommit([](db::transaction& tx) { return tx.exec(insert_item, 1, "again").size(); }),
         db::constraint_violation);
     const auto two = [](db::transaction& tx) {
         tx.exec(insert_item, 2, "two");
         return tx.exec(insert_item, 3, "three").size();
     };
-    CHECK_THROWS_AS(alone(two), std::logic_error);
+    CHECK_THROWS_AS(run_autocommit(two), std::logic_error);
     CHECK(fixture.item_count() == 2); // the first had committed
     const auto two_reads = [](db::transaction& tx) {
         constexpr db::statement select_items{"test.select_items", "select from items"};
@@ -452,17 +453,17 @@ TEST_CASE("autocommit commits one statement and rejects a second")
 
 TEST_CASE("a connection lost during autocommit is in doubt; one that died earlier is replaced")
 {
-    fixture fixture(1);
-    testkit::tcp_proxy between(fixture.empty.url());
-    fixture.options.url = base::secret(between.url(fixture.empty.url()));
+    fixture fixture(/*connections=*/1);
+    testkit::tcp_proxy proxy(fixture.empty.url());
+    fixture.options.url = base::secret(proxy.url(fixture.empty.url()));
     db::pool pool(fixture.loop.get_executor(), fixture.options);
-    const auto alone = [&](auto body) {
+    const auto run_autocommit = [&](auto body) {
         return testkit::run(fixture.loop, [&] { return pool.autocommit(body); });
     };
-    alone([](db::transaction& tx) { return tx.exec(insert_item, 1, "one").size(); });
+    run_autocommit([](db::transaction& tx) { return tx.exec(insert_item, 1, "one").size(); });
 
-    between.reset_connections(); // while idle
-    alone([](db::transaction& tx) { return tx.exec(insert_item, 2, "two").size(); });
+    proxy.reset_connections(); // while idle
+    run_autocommit([](db::transaction& tx) { return tx.exec(insert_item, 2, "two").size(); });
     CHECK(fixture.item_count() == 2);
 
     fixture.empty.owner().execute_plain("select pg_advisory_lock(1)");
@@ -477,9 +478,9 @@ TEST_CASE("a connection lost during autocommit is in doubt; one that died earlie
             return fixture.empty.owner().transact(
                 [&](db::transaction& other) { return db::get<bool>(other.exec(waits)[0], "yes"); });
         });
-        between.reset_connections();
+        proxy.reset_connections();
     });
-    CHECK_THROWS_AS(alone([&](db::transaction& tx) {
+    CHECK_THROWS_AS(run_autocommit([&](db::transaction& tx) {
         ++runs;
         return tx.exec(insert_slowly).size();
     }),
@@ -491,9 +492,9 @@ TEST_CASE("a connection lost during autocommit is in doubt; one that died earlie
 
 TEST_CASE("read_once retries after a lost connection, and shared instances belong to the pool")
 {
-    fixture fixture(1);
-    testkit::tcp_proxy between(fixture.empty.url());
-    fixture.options.url = base::secret(between.url(fixture.empty.url()));
+    fixture fixture(/*connections=*/1);
+    testkit::tcp_proxy proxy(fixture.empty.url());
+    fixture.options.url = base::secret(proxy.url(fixture.empty.url()));
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     const auto check = [](db::transaction& tx) {
         ++tx.shared_instance<std::atomic<int>>();
@@ -501,7 +502,7 @@ TEST_CASE("read_once retries after a lost connection, and shared instances belon
     };
     const auto read_once = [&] { return testkit::run(fixture.loop, [&] { return pool.read_once(check); }); };
     CHECK(read_once() == 0);
-    between.reset_connections();
+    proxy.reset_connections();
     CHECK(read_once() == 0);
     const auto checks = [](db::transaction& tx) { return tx.shared_instance<std::atomic<int>>().load(); };
     CHECK(testkit::run(fixture.loop, [&] { return pool.transact(checks); }) >= 2); // the same one for all

@@ -27,7 +27,7 @@ pqxx::result query_rows(testkit::database& empty, const std::string& name, const
 
 TEST_CASE("a described struct is read by the names of its members")
 {
-    testkit::database empty{false};
+    testkit::database empty{/*migrated=*/false};
     const auto two = query_rows(empty, "test.two",
         "select * from (values ('{3,4}'::bigint[], 'Ann', 1), ('{}', null, 2)) as p(lessons, nickname, id)");
     const auto all = db::read_all<pupil>(two);
@@ -63,7 +63,7 @@ TEST_CASE("a bulk write gives each statement its rows, in the order of the state
     writes.add(select_pupils, db::record_of(pupil{1, awkward, {3, 4}}));
     writes.add(select_pupils, db::record_of(pupil{2, std::nullopt, {}}));
 
-    testkit::database empty{false};
+    testkit::database empty{/*migrated=*/false};
     const auto results = empty.owner().transact(
         [&](db::transaction& tx) { return tx.exec_batch("test.bulk_write", writes.queries()); });
     REQUIRE(results.size() == 2);

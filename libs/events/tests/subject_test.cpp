@@ -10,10 +10,10 @@ using namespace coursegate;
 TEST_CASE("the subject names as precisely as possible whom an event is about")
 {
     const auto user = *base::parse_uuid("0197a1b0-1000-7c33-9a01-a1b2c3d4e5f6");
-    events::sync_requested asked;
-    asked.course_id = 1;
-    asked.stepik_user_id = 2;
-    CHECK(asked.subject() == "course/1/student/2");
+    events::sync_requested request;
+    request.course_id = 1;
+    request.stepik_user_id = 2;
+    CHECK(request.subject() == "course/1/student/2");
 
     events::audit_requested audit;
     audit.course_id = 1;

@@ -60,10 +60,10 @@ TEST_CASE_METHOD(fixture,
 
 TEST_CASE_METHOD(fixture, "no more than connections_per_host at a time, first come, first served")
 {
-    int at_once = 0, limit = 0;
+    int at_once = 0, max_at_once = 0;
     std::vector<std::string> order;
     const std::vector<route> routes = {route{"GET", "/{n}", [&](request& request) -> async::task<response> {
-                                                 limit = std::max(limit, ++at_once);
+                                                 max_at_once = std::max(max_at_once, ++at_once);
                                                  order.push_back(request.path_parameters["n"]);
                                                  co_await testkit::yield();
                                                  co_await testkit::yield();
@@ -97,7 +97,7 @@ TEST_CASE_METHOD(fixture, "no more than connections_per_host at a time, first co
     });
     CHECK(good == 20);
     CHECK(hurried_failed == 1);
-    CHECK(limit == 2);
+    CHECK(max_at_once == 2);
     REQUIRE(order.size() == 20);
     for (int i = 2; i < 20; ++i) // the first two race each other
         CHECK(std::abs(std::stoi(order[static_cast<std::size_t>(i)]) - i) <= 1);
@@ -283,9 +283,9 @@ TEST_CASE_METHOD(
 TEST_CASE_METHOD(
     fixture, "the circuit opens after consecutive failures, lets one trial through, and closes on success")
 {
-    bool is_well = false;
+    bool is_healthy = false;
     stub_server stub(
-        loop, [&](const std::string&, int) { return is_well ? ok_response("x") : status_response(500); });
+        loop, [&](const std::string&, int) { return is_healthy ? ok_response("x") : status_response(500); });
     client_settings settings;
     settings.circuit_after = 3;
     settings.circuit_open = 1s;
@@ -314,7 +314,7 @@ TEST_CASE_METHOD(
     CHECK(web.circuit_state(url) == base::circuit_state::open);
 
     wait_for_trial();
-    is_well = true;
+    is_healthy = true;
     int replies = 0, refusals = 0;
     testkit::run(loop, [&]() -> async::task<void> {
         for (int i = 0; i < 5; ++i) // all at once: one goes, the others don't
@@ -359,9 +359,9 @@ TEST_CASE_METHOD(fixture, "two upstreams at one address have separate circuits")
     client_settings settings;
     settings.circuit_after = 2;
     client web(loop.get_executor(), settings);
-    const auto ask = [&](const std::string& who) {
-        auto r = get(stub.server.url("/" + who));
-        r.upstream = who;
+    const auto ask = [&](const std::string& upstream_name) {
+        auto r = get(stub.server.url("/" + upstream_name));
+        r.upstream = upstream_name;
         return send(web, r);
     };
     CHECK(ask("ill")->status == 500);

@@ -192,12 +192,12 @@ TEST_CASE_METHOD(fixture, "closing a response ends a pending read")
 
 TEST_CASE_METHOD(fixture, "a stream may last longer than its deadline, but not be silent for so long")
 {
-    int text = 0;
+    int chunks_sent = 0;
     scripted_server server(loop, [&](peer& connection, int) -> async::task<void> {
         const auto request = co_await connection.read_until("\r\n\r\n");
         co_await connection.send("HTTP/1.1 200 OK\r\n\r\n");
         boost::asio::steady_timer pace(connection.socket.get_executor());
-        for (; text < 8; ++text) {
+        for (; chunks_sent < 8; ++chunks_sent) {
             co_await connection.send(".");
             pace.expires_after(300ms);
             co_await pace.async_wait(boost::asio::use_awaitable);
@@ -211,7 +211,7 @@ TEST_CASE_METHOD(fixture, "a stream may last longer than its deadline, but not b
         auto out = co_await web.stream(r, [](std::string_view) { return true; });
         co_return out;
     });
-    CHECK(text == 8);
+    CHECK(chunks_sent == 8);
     CHECK_FALSE(received.has_value());
 }
 
@@ -279,8 +279,7 @@ TEST_CASE_METHOD(fixture, "a client can be destroyed while its calls are in flig
     });
 }
 
-TEST_CASE_METHOD(
-    fixture, "upstream metrics and log lines name the host and the outcome, never what was asked")
+TEST_CASE_METHOD(fixture, "upstream metrics name the host and the outcome, and not the query")
 {
     stub_server stub(loop, [](const std::string&, int) { return ok_response("x"); });
     CHECK(send(get(stub.server.url("/path?access_token=topsecret"))).has_value());
@@ -309,7 +308,7 @@ TEST_CASE_METHOD(fixture, "malformed responses are never mistaken for valid ones
     settings.circuit_after = 1'000'000;
     client web(loop.get_executor(), settings);
     for (int i = 0; i < 300; ++i) {
-        const auto& whole = wholes[i % 3];
+        const auto& whole = wholes[static_cast<std::size_t>(i) % std::size(wholes)];
         text = whole;
         if (random() % 2) { // cut: never a whole response
             text.resize(random() % text.size());

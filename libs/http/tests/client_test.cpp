@@ -126,7 +126,7 @@ TEST_CASE_METHOD(fixture, "non-HTTP data is a bad response")
             "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nxyz\r\n", "HTTP/1.1 101 Switching\r\n\r\n"})
     {
         INFO(text);
-        const auto a = send_to_script(respond_and_close(text), true);
+        const auto a = send_to_script(respond_and_close(text), /*is_post=*/true);
         CHECK(failed_with(a, errc::bad_response));
         CHECK_FALSE(is_definitely_unsent(a.error()));
     }

@@ -14,7 +14,7 @@ namespace {
 // Admits requests with the header "Known". Its responses are too long for a socket's buffers if the query says so.
 struct guarded_upload
 {
-    std::vector<std::size_t> asked;
+    std::vector<std::size_t> checked_sizes;
     std::weak_ptr<void> held;
 
     route as_route()
@@ -25,7 +25,7 @@ struct guarded_upload
         });
         out.body_limit = 100'000;
         out.admit = [this](request& request, std::size_t bytes) -> async::task<admission> {
-            asked.push_back(bytes);
+            checked_sizes.push_back(bytes);
             if (request.headers.has("Broken"))
                 throw base::dependency_down("the database");
             admission verdict;
@@ -72,12 +72,12 @@ TEST_CASE("more than 4 KB are read only from a sender whom the route admits")
     };
     for (const auto& [sent, reply, bytes] : cases) {
         INFO(sent.substr(0, 100));
-        upload.asked.clear();
+        upload.checked_sizes.clear();
         std::string received;
         site.send_raw(
             sent, [&](const wire::reply& r) { received = std::to_string(r.status) + " " + r.body; });
         CHECK(received == reply);
-        CHECK(upload.asked == std::vector<std::size_t>(bytes > 0 ? 1 : 0, bytes));
+        CHECK(upload.checked_sizes == std::vector<std::size_t>(bytes > 0 ? 1 : 0, bytes));
     }
     site.send_raw(upload_head("Content-Length: 5000\r\nBroken: 1"),
         [](const wire::reply& r) { CHECK(r.status == 503); });
@@ -97,7 +97,7 @@ TEST_CASE("an admitted body holds its reservation until the handler has ended, a
         co_await expect_head(*reader, "HTTP/1.1 100 Continue\r\n\r\n");
         CHECK_FALSE(upload.held.expired());
         co_await reader->send(std::string(5000, 'b'));
-        const auto begun = co_await reader->read_reply(true);
+        const auto begun = co_await reader->read_reply(/*to_head=*/true);
         CHECK(begun.status == 200);
         CHECK(upload.held.expired());
         reader->reset();

@@ -63,7 +63,7 @@ struct test_server
         });
     }
 
-    // Sends `text` on a new connection and returns the response.
+    // Sends `text` on a new connection and passes the response to `check`. `to_head`: the request is a HEAD.
     void send_raw(std::string text, std::function<void(const wire::reply&)> check, bool to_head = false)
     {
         run([&](server& site) -> async::task<void> {

@@ -92,16 +92,16 @@ TEST_CASE("an exception in a handler is logged with its detail and answered with
 
 TEST_CASE("the address of the caller is the peer's, unless a trusted proxy says otherwise")
 {
-    const auto who = make_route("GET", "/", [](request& request) -> async::task<response> {
+    const auto echo_address = make_route("GET", "/", [](request& request) -> async::task<response> {
         co_return response::text(200, request.remote_address);
     });
-    test_server plain({who});
+    test_server plain({echo_address});
     plain.send_raw(
         get("/", "X-Forwarded-For: 9.9.9.9\r\n"), [](const auto& r) { CHECK(r.body == "127.0.0.1"); });
 
     server_settings behind;
     behind.trusted_proxies = {"127.0.0.1", "10.0.0.2"};
-    test_server proxied({who}, behind);
+    test_server proxied({echo_address}, behind);
     proxied.send_raw(get("/", "X-Forwarded-For: 1.1.1.1, 9.9.9.9, 10.0.0.2\r\n"),
         [](const auto& r) { CHECK(r.body == "9.9.9.9"); });
     proxied.send_raw(get("/"), [](const auto& r) { CHECK(r.body == "127.0.0.1"); });

@@ -68,7 +68,7 @@ TEST_CASE("a stream arrives as it is written, and ends properly")
 
         client = co_await dial(site.port());
         co_await client->send("HEAD /stream HTTP/1.1\r\nHost: x\r\n\r\n" + get("/nothing"));
-        reply = co_await client->read_reply(true);
+        reply = co_await client->read_reply(/*to_head=*/true);
         CHECK(reply.status == 200);
         CHECK(reply.headers.count("content-length") == 0);
         co_await expect_status(*client, 404);
@@ -126,7 +126,7 @@ TEST_CASE("a stream that doesn't come back after its reader left is cancelled")
     });
 }
 
-TEST_CASE("a stream waits for a slow reader, and gives up on one that doesn't read at all")
+TEST_CASE("a stream buffers a bounded amount for a client that does not read, and then gives up")
 {
     server_settings limits;
     limits.write_deadline = 300ms;

@@ -114,14 +114,14 @@ TEST_CASE("HEAD is answered by the GET route, without the body")
     harness.run([](server& site) -> async::task<void> {
         const auto client = co_await dial(site.port());
         co_await client->send("HEAD /page HTTP/1.1\r\nHost: x\r\n\r\n" + get("/page"));
-        auto head = co_await client->read_reply(true);
+        auto head = co_await client->read_reply(/*to_head=*/true);
         CHECK(head.status == 200);
         CHECK(head.headers["content-length"] == "12");
         co_await expect_body(*client, "twelve bytes");
     });
 }
 
-TEST_CASE("duplicate routes are rejected at once")
+TEST_CASE("duplicate and malformed routes are rejected at once")
 {
     boost::asio::io_context loop;
     const std::vector<route> twice = {text_route("GET", "/a/{x}", ""), text_route("GET", "/a/{y}", "")};
@@ -208,9 +208,9 @@ TEST_CASE("a trailer can't smuggle in a header")
 
 TEST_CASE("requests in one packet are answered one after another")
 {
-    int at_once = 0, limit = 0;
+    int at_once = 0, max_at_once = 0;
     test_server harness({make_route("GET", "/{n}", [&](request& request) -> async::task<response> {
-        limit = std::max(limit, ++at_once);
+        max_at_once = std::max(max_at_once, ++at_once);
         co_await testkit::yield();
         --at_once;
         co_return response::text(200, request.path_parameters["n"]);
@@ -223,7 +223,7 @@ TEST_CASE("requests in one packet are answered one after another")
         co_await client->send(all);
         for (int i = 0; i < 50; ++i)
             co_await expect_body(*client, std::to_string(i));
-        CHECK(limit == 1);
+        CHECK(max_at_once == 1);
     });
 }
 

@@ -263,7 +263,7 @@ TEST_CASE_METHOD(tls_fixture, "a certificate for another name, or one that has e
     check_refused(get(other.url("localhost"), trusting), other);
     tls_server address(loop, make_certificate("server", "DNS:localhost", &authority));
     check_refused(get(address.url("127.0.0.1"), trusting), address);
-    tls_server expired(loop, make_certificate("server", "DNS:localhost", &authority, -1));
+    tls_server expired(loop, make_certificate("server", "DNS:localhost", &authority, /*days=*/-1));
     const auto a = get(expired.url("localhost"), trusting);
     check_refused(a, expired);
     CHECK(a.error().detail.find("expired") != std::string::npos);
@@ -271,7 +271,7 @@ TEST_CASE_METHOD(tls_fixture, "a certificate for another name, or one that has e
 
 TEST_CASE_METHOD(tls_fixture, "TLS older than 1.2 is rejected")
 {
-    tls_server server(loop, good, true);
+    tls_server server(loop, good, /*old_protocol=*/true);
     check_refused(get(server.url("localhost"), trusting), server);
 }
 
@@ -312,7 +312,7 @@ TEST_CASE_METHOD(tls_fixture, "a body that ends with the connection is whole onl
     REQUIRE(a.has_value());
     CHECK(a->body.size() == 100'000);
 
-    tls_server rude(loop, good, false, false);
+    tls_server rude(loop, good, /*old_protocol=*/false, /*sends_close_notify=*/false);
     const auto b = get(rude.url("localhost", "/until-end"), trusting);
     REQUIRE_FALSE(b.has_value());
     CHECK(b.error().code == errc::unknown_outcome);

@@ -72,7 +72,7 @@ TEST_CASE("the variants of each format keep their colors")
     CHECK(corners_of(png({{128, 255}, {255, 0}}, PNG_COLOR_TYPE_GRAY_ALPHA)) == "M-M-");
     CHECK(corners_of(png({{0}, {1}}, PNG_COLOR_TYPE_GRAY, 1)) == "KWKW");
     CHECK(corners_of(png({{0}, {1}, {2}, {3}}, PNG_COLOR_TYPE_PALETTE, 2)) == "RGB-");
-    CHECK(corners_of(webp(false)) == "RGBW");
+    CHECK(corners_of(webp(/*is_lossless=*/false)) == "RGBW");
 }
 
 TEST_CASE("a color profile is applied, unless it is damaged or for other colors")
@@ -89,7 +89,7 @@ TEST_CASE("a color profile is applied, unless it is damaged or for other colors"
 TEST_CASE("incomplete and needlessly expensive files are refused")
 {
     using namespace samples;
-    for (const auto& file : {jpeg(), png(), webp(false)})
+    for (const auto& file : {jpeg(), png(), webp(/*is_lossless=*/false)})
         CHECK(refusal_of(file.substr(0, file.size() - 60)) == errc::broken);
     CHECK(refusal_of(jpeg(red_green_blue_white, JCS_RGB, [](auto* w) { w->arith_code = TRUE; })) ==
           errc::unusual_jpeg);

@@ -87,9 +87,11 @@ TEST_CASE("a JPEG is admitted by the memory that its encoding needs")
 
 TEST_CASE("a WebP is refused when its pixels or its Huffman tables need too much memory")
 {
-    CHECK(decode(lossless_webp(4000, false), poster_limits).has_value());
-    CHECK(decode(lossless_webp(64, true), poster_limits).has_value());
-    for (const auto& file : {lossless_webp(7000, false), lossless_webp(1024, true)}) {
+    CHECK(decode(lossless_webp(4000, /*has_groups=*/false), poster_limits).has_value());
+    CHECK(decode(lossless_webp(64, /*has_groups=*/true), poster_limits).has_value());
+    for (const auto& file :
+        {lossless_webp(7000, /*has_groups=*/false), lossless_webp(1024, /*has_groups=*/true)})
+    {
         const auto image = decode(file, poster_limits);
         REQUIRE_FALSE(image.has_value());
         CHECK(image.error().code == errc::needs_too_much_memory);
@@ -101,8 +103,8 @@ TEST_CASE("a large image waits while another daemon decodes one, and a small ima
     const auto folder = std::filesystem::read_symlink("/proc/self/exe").parent_path();
     const int other_daemon = ::open(folder.c_str(), O_RDONLY | O_CLOEXEC);
     REQUIRE(::flock(other_daemon, LOCK_EX) == 0);
-    auto large = std::async(
-        std::launch::async, [] { return decode(lossless_webp(1500, false), poster_limits).has_value(); });
+    auto large = std::async(std::launch::async,
+        [] { return decode(lossless_webp(1500, /*has_groups=*/false), poster_limits).has_value(); });
     CHECK(decode(samples::jpeg(), poster_limits).has_value());
     CHECK(large.wait_for(std::chrono::milliseconds(300)) == std::future_status::timeout);
     ::close(other_daemon);

@@ -193,7 +193,8 @@ inline std::string webp_with_chunk(std::size_t flag, const std::string& name, co
         return id + little_endian(data.size(), 4) + data + std::string(data.size() % 2, '\0');
     };
     const auto header = little_endian(flag, 4) + little_endian(width - 1, 3) + little_endian(height - 1, 3);
-    return chunk("RIFF", "WEBP" + chunk("VP8X", header) + chunk(name, content) + webp(true).substr(12));
+    return chunk("RIFF",
+        "WEBP" + chunk("VP8X", header) + chunk(name, content) + webp(/*is_lossless=*/true).substr(12));
 }
 
 } // namespace samples

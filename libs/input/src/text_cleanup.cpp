@@ -119,7 +119,8 @@ std::string clean_text(std::string_view text)
         return std::string(base::trimmed(text));
     auto out = map_characters(text, UTF8PROC_STRIPCC, map_whitespace);
     const auto all = to_code_points(out);
-    // A removed character may have kept a letter from its accent, so the rest is composed again.
+    // A removed character may have separated a letter from its accent, so the rest is composed again. Invalid UTF-8
+    // would not survive the round trip through code points, so such a text is left as it is.
     if (const auto visible = without_invisible(all); visible != all && to_utf8(all) == out)
         out = map_characters(to_utf8(visible), 0, map_whitespace);
     return std::string(base::trimmed(out));
@@ -138,7 +139,8 @@ std::string clean_lines(std::string_view text)
             continue;
         out += out.empty() ? line : gap + indentation_of(raw_line) + line;
         gap.clear();
-        is_fenced = is_fenced != line.starts_with("```");
+        if (line.starts_with("```")) // opens or closes a code block, which keeps all its empty lines
+            is_fenced = !is_fenced;
     }
     return out;
 }

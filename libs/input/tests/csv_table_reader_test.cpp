@@ -9,7 +9,7 @@ using namespace coursegate::input;
 
 namespace {
 
-// "a|b / c|d"
+// Joins cells with "|" and rows with " / ".
 std::string format_table(const table& parsed)
 {
     std::string out;
@@ -72,7 +72,7 @@ TEST_CASE("cells are parsed for any separator and any content")
         {"a;\"first\nsecond\";b\n1;2;3", "a|first\nsecond|b / 1|2|3"},
         {"a;b\n1;\"never closed\n2;x\n3;y\n", "a|b / 1|\"never closed / 2|x / 3|y"},
         {"a;5\"\n1;2", "a|5\" / 1|2"},
-        // nothing is nothing
+        // empty rows and trailing empty cells are dropped
         {"a;b;;\n;;;\n\n \n\"\";\n1;2;;;;;\n", "a|b / 1|2"},
         {"a;b;c\n1\n1;2;3;4\n;;3", "a|b|c / 1 / 1|2|3|4 / ||3"},
         {"", ""},
@@ -118,10 +118,10 @@ TEST_CASE("the encoding is found in the bytes")
           "windows-1251: Ім'я|Зоряна Їжак");
     const std::string ascii = "name\temail\r\nAnna\ta@b.org\r\n";
     const std::string read_so = "UTF-16: name|email / Anna|a@b.org";
-    CHECK(encoding_of("\xFF\xFE" + utf16(ascii, true)) == read_so);
-    CHECK(encoding_of("\xFE\xFF" + utf16(ascii, false)) == read_so);
-    CHECK(encoding_of(utf16(ascii, true)) == read_so);
-    CHECK(encoding_of(utf16(ascii, false)) == read_so);
+    CHECK(encoding_of("\xFF\xFE" + utf16(ascii, /*is_little=*/true)) == read_so);
+    CHECK(encoding_of("\xFE\xFF" + utf16(ascii, /*is_little=*/false)) == read_so);
+    CHECK(encoding_of(utf16(ascii, /*is_little=*/true)) == read_so);
+    CHECK(encoding_of(utf16(ascii, /*is_little=*/false)) == read_so);
     CHECK(encoding_of(std::string("\xFF\xFE\x10\x04\x3D\x04\x3D\x04\x30\x04", 10)) == "UTF-16: Анна");
 }
 
@@ -152,7 +152,7 @@ TEST_CASE("too many rows and workbooks are rejected as a whole")
     CHECK(error_of("PK\x03\x04...").find("workbook") != std::string::npos);
     const std::string columns(99, ',');
     CHECK(error_of("a" + columns + "z").empty());
-    CHECK(error_of("a" + columns + ",").empty()); // empty rows do not count
+    CHECK(error_of("a" + columns + ",").empty()); // a trailing empty cell does not count
     CHECK(error_of("a" + columns + ",z").find("at most 100 columns") != std::string::npos);
     CHECK(read_table("a" + columns + ",z", 2, max_row_cells).rows[0].cells.size() == 101);
 }

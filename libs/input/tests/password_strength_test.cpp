@@ -35,7 +35,7 @@ TEST_CASE("unrelated words make a strong password, in any alphabet")
     CHECK_FALSE(is_easy_to_guess(password, anna));
 }
 
-TEST_CASE("a password of any length is judged at once")
+TEST_CASE("a very long password is judged like a short one")
 {
     CHECK(is_easy_to_guess(std::string(1024, 'a'), anna));
     CHECK_FALSE(is_easy_to_guess("correct horse battery" + std::string(1000, '\xFF'), anna));

@@ -46,13 +46,20 @@ struct queue_fixture
         });
     }
 
-    // Of all emails, by their kinds.
+    // The value of the SQL expression `column` for each email, ordered by kind and joined with commas.
     std::string column_of_all(const std::string& column)
     {
         return database.query_value("select coalesce(string_agg((" + column +
                                     ")::text, ',' order by kind), '') from telegram.mail_queue");
     }
-    void reply_to_next(const std::string& command, const std::string& reply)
+    // "(in doubt)" means that an earlier attempt may have delivered the email.
+    std::string state_and_doubt()
+    {
+        return column_of_all("state || case when unconfirmed_at is null then '' else ' (in doubt)' end");
+    }
+
+    // Polls once against a server that gives `reply` to the SMTP `command`. The command "text" is the email itself.
+    void poll_with_reply(const std::string& command, const std::string& reply)
     {
         const mail_server server(std::vector{mail_server::replies{{command, reply}}});
         poll_queue_once(settings_for(server));
@@ -85,7 +92,7 @@ TEST_CASE_METHOD(queue_fixture, "an email is sent once, and nothing of it is kep
 {
     const auto email = ticket_email();
     enqueue(email);
-    enqueue(email); // the same
+    enqueue(email); // a duplicate is ignored
     const mail_server server;
     int reported = 0;
     mail::queue_hooks hooks;
@@ -122,70 +129,77 @@ TEST_CASE_METHOD(queue_fixture,
     "a temporary failure is retried; after a dropped connection the email is sent at most twice")
 {
     enqueue(ticket_email());
-    const mail_server server({{{"RCPT", "451 greylisted"}}, {{"text", ""}}, {{"text", ""}}});
-    std::vector<mail::final_status> ends;
+    const mail_server::replies greylisting{{"RCPT", "451 greylisted"}};
+    const mail_server::replies drop_after_text{{"text", ""}}; // an empty reply closes the connection
+    const mail_server server(
+        std::vector<mail_server::replies>{greylisting, drop_after_text, drop_after_text});
+    std::vector<mail::final_status> final_statuses;
     mail::queue_hooks hooks;
     hooks.on_finished = [&](db::transaction&, const mail::queued_email&, mail::final_status status) {
-        return [&ends, status] { ends.push_back(status); };
+        return [&final_statuses, status] { final_statuses.push_back(status); };
     };
-    for (const auto* seen : {"waiting true", "waiting false", "unconfirmed false", "unconfirmed false"}) {
+    for (const auto* expected_state :
+        {"waiting", "waiting (in doubt)", "unconfirmed (in doubt)", "unconfirmed (in doubt)"})
+    {
         poll_queue_once(settings_for(server), hooks);
-        CHECK(column_of_all("state || ' ' || (unconfirmed_at is null)") == seen);
+        CHECK(state_and_doubt() == expected_state);
         make_all_due();
     }
     CHECK(server.emails().size() == 2);
-    CHECK(ends == std::vector{mail::final_status::unconfirmed});
+    CHECK(final_statuses == std::vector{mail::final_status::unconfirmed});
 }
 
-TEST_CASE_METHOD(queue_fixture, "an email whose sender died is sent by another, and marked")
+TEST_CASE_METHOD(
+    queue_fixture, "an email whose instance died is sent by another one, and marked as possibly sent twice")
 {
     enqueue(ticket_email());
-    const bool taken = testkit::run(loop, [&]() -> async::task<bool> {
+    const bool is_claimed = testkit::run(loop, [&]() -> async::task<bool> {
         const auto due =
             co_await pool.transact([](db::transaction& tx) { return mail::claim_due_email(tx); });
         co_return due.has_value();
     });
-    CHECK(taken);
+    CHECK(is_claimed);
     const mail_server server;
-    poll_queue_once(settings_for(server)); // it may still be at it
+    poll_queue_once(settings_for(server)); // the claim has not expired yet
     CHECK(server.emails().empty());
     make_all_due();
     poll_queue_once(settings_for(server));
     CHECK(server.emails().size() == 1);
-    CHECK(column_of_all("state || ' ' || (unconfirmed_at is null)") == "sent false");
+    CHECK(state_and_doubt() == "sent (in doubt)");
 }
 
 TEST_CASE_METHOD(queue_fixture, "a failed email records the reason")
 {
     auto email = ticket_email();
     mail::queue_hooks hooks;
-    std::string why;
+    std::string expected_reason;
     SECTION("the server refuses it")
     {
-        why = "550 ";
+        expected_reason = "550 ";
     }
     SECTION("it is no longer needed")
     {
         hooks.render = [](db::transaction&, const mail::queued_email&) {
             return std::optional<mail::email_message>();
         };
-        why = "the email is no longer needed";
+        expected_reason = "the email is no longer needed";
     }
     SECTION("the email has expired")
     {
         email.until = base::now() - 2min;
-        why = "the email expired before it was sent";
+        expected_reason = "the email expired before it was sent";
     }
     SECTION("its address is invalid")
     {
         email.to = "anna\r\nBcc: all@example.org";
+        expected_reason = "the recipient address must be printable ASCII";
     }
     enqueue(email);
     const std::vector<mail_server::replies> refusing{{{"RCPT", "550 no such person"}}};
     const mail_server server(refusing);
     poll_queue_once(settings_for(server), hooks);
     CHECK(column_of_all("state") == "failed");
-    CHECK(column_of_all("problem").starts_with(why));
+    CHECK(column_of_all("problem").starts_with(expected_reason));
     CHECK(column_of_all("body").empty());
 }
 
@@ -242,32 +256,32 @@ TEST_CASE_METHOD(
 {
     const std::string quota = "550 5.4.5 Daily limit exceeded";
     enqueue(ticket_email());
-    reply_to_next("DATA", quota);
+    poll_with_reply("DATA", quota);
     CHECK(column_of_all("state || ' ' || (due_at > now())") == "waiting true");
     CHECK(problem() == quota);
     make_all_due();
     SECTION("its retry lets newer email go first")
     {
         enqueue({.kind = "code", .to = "boris@example.org"});
-        reply_to_next("text", "250 fine");
+        poll_with_reply("text", "250 fine");
         CHECK(column_of_all("state") == "sent,waiting");
     }
     SECTION("it is still retried after 23 hours")
     {
         database.sql("update telegram.mail_queue set created_at = now() - interval '23 hours'");
-        reply_to_next("DATA", quota);
+        poll_with_reply("DATA", quota);
         CHECK(column_of_all("state") == "waiting");
         make_all_due();
     }
     SECTION("the problem outlasts a code that has expired")
     {
         database.sql("update telegram.mail_queue set until = now() - interval '1 second'");
-        reply_to_next("text", "250 fine");
+        poll_with_reply("text", "250 fine");
         CHECK(column_of_all("state") == "failed");
         CHECK(problem() == quota);
         enqueue(ticket_email());
     }
-    reply_to_next("text", "250 fine");
+    poll_with_reply("text", "250 fine");
     CHECK(problem().empty());
 }
 
@@ -279,14 +293,14 @@ TEST_CASE_METHOD(queue_fixture,
         {"552 5.2.2 full", "452 4.2.2 full", "450 4.1.1 not yet", "550 5.1.1 unknown"})
     {
         enqueue(ticket_email());
-        reply_to_next("RCPT", reply);
+        poll_with_reply("RCPT", reply);
         CHECK(database.query_value("select count(*) from telegram.bounced_users()") ==
               (reply.starts_with("550") ? "1" : "0"));
     }
     for (int i = 0; i < 3; ++i) {
         CHECK(problem().empty());
         enqueue(ticket_email());
-        reply_to_next("text", "554 5.7.1 spam");
+        poll_with_reply("text", "554 5.7.1 spam");
     }
     CHECK(problem() == "554 5.7.1 spam");
     database.sql("update accounts.users set deleted_at = now()");

@@ -30,6 +30,8 @@ mail::settings settings_for(const std::string& url)
     return out;
 }
 
+// `replies` maps an SMTP command, "greeting", or "text" (the email itself) to a reply. An empty reply drops the
+// connection.
 mail::result send_with_replies(mail_server::replies replies)
 {
     const mail_server server({std::move(replies)});
@@ -41,8 +43,8 @@ mail::result send_with_replies(mail_server::replies replies)
 TEST_CASE("an email is delivered unchanged")
 {
     const mail_server server;
-    const auto done = mail::send(settings_for(server.url()), sample_email());
-    CHECK(done.outcome == mail::outcome::accepted);
+    const auto sent = mail::send(settings_for(server.url()), sample_email());
+    CHECK(sent.outcome == mail::outcome::accepted);
     const auto taken = server.emails().at(0);
     CHECK(taken.find("To: <anna@example.org>\n") != std::string::npos);
     // The client doubles a dot that begins a line; the server takes it off again.
@@ -93,8 +95,8 @@ TEST_CASE("refusals are told apart by their stage and their enhanced status code
         {"text", "554 5.7.1 Message rejected under suspicion of SPAM", "refused message"},
     }));
     CAPTURE(command, reply);
-    const auto done = send_with_replies({{command, reply}});
-    CHECK(std::string(to_string(done.outcome)) + " " + std::string(to_string(done.cause)) == expected);
+    const auto sent = send_with_replies({{command, reply}});
+    CHECK(std::string(to_string(sent.outcome)) + " " + std::string(to_string(sent.cause)) == expected);
 }
 
 TEST_CASE("the reason quotes the whole reply, without addresses and credentials")
@@ -110,11 +112,11 @@ TEST_CASE("the reason quotes the whole reply, without addresses and credentials"
 
 TEST_CASE("an unreachable server is a temporary failure, and the reason has no email content")
 {
-    const auto done = mail::send(settings_for("smtp://user:secret@127.0.0.1:1"), sample_email());
-    CHECK(done.outcome == mail::outcome::later);
-    CHECK(done.code == 0);
+    const auto sent = mail::send(settings_for("smtp://user:secret@127.0.0.1:1"), sample_email());
+    CHECK(sent.outcome == mail::outcome::later);
+    CHECK(sent.code == 0);
     for (const auto* hidden : {"secret", "anna", "First"})
-        CHECK(done.reason.find(hidden) == std::string::npos);
+        CHECK(sent.reason.find(hidden) == std::string::npos);
 }
 
 TEST_CASE("the server gets the login and the password as the provider gives them")
@@ -131,9 +133,9 @@ TEST_CASE("the server gets the login and the password as the provider gives them
     const mail_server::replies sign_in{
         {"EHLO", "250-here\r\n250 AUTH PLAIN"}, {"AUTH", "334 "}, {plain, "235 welcome"}};
     const mail_server server({sign_in});
-    const auto done =
+    const auto sent =
         mail::send(settings_for("smtp://" + written + "@" + server.url().substr(7)), sample_email());
-    CHECK(done.outcome == mail::outcome::accepted);
+    CHECK(sent.outcome == mail::outcome::accepted);
     CHECK(server.commands().at(2) == plain);
 }
 

@@ -35,7 +35,7 @@ struct outbox_fixture
 {
     // Any daemon's role: all have the same tables.
     testkit::database data;
-    db::session me{data.settings_as(slices::enabled_slices().front().service)};
+    db::session daemon_session{data.settings_as(slices::enabled_slices().front().service)};
 };
 
 } // namespace
@@ -44,13 +44,13 @@ TEST_CASE("an event is one row that commits or vanishes with the change it repor
 {
     outbox_fixture fixture;
     const auto event = some_event("course/1");
-    fixture.me.transact([&](db::transaction& tx) { outbox::add_envelope(tx, event); });
+    fixture.daemon_session.transact([&](db::transaction& tx) { outbox::add_envelope(tx, event); });
     const auto fails = [&](db::transaction& tx) {
         outbox::add_envelope(tx, some_event("course/2"));
         throw std::runtime_error("the facts did not hold");
     };
-    CHECK_THROWS(fixture.me.transact(fails));
-    fixture.me.transact([&](db::transaction& tx) {
+    CHECK_THROWS(fixture.daemon_session.transact(fails));
+    fixture.daemon_session.transact([&](db::transaction& tx) {
         const auto all = tx.exec(rows);
         REQUIRE(all.size() == 1);
         CHECK(db::get<base::uuid>(all[0], "message_id") == event.id);
@@ -69,11 +69,11 @@ TEST_CASE("many events are one statement and keep their order")
     std::vector<events::envelope> all;
     for (int i = 0; i < 200; ++i)
         all.push_back(some_event("course/" + std::to_string(i)));
-    fixture.me.transact([&](db::transaction& tx) {
+    fixture.daemon_session.transact([&](db::transaction& tx) {
         outbox::add_envelopes(tx, all);
         outbox::add_envelopes(tx, {});
     });
-    fixture.me.transact([&](db::transaction& tx) {
+    fixture.daemon_session.transact([&](db::transaction& tx) {
         const auto written = tx.exec(rows);
         REQUIRE(written.size() == 200);
         for (int i = 0; i < 200; ++i) {
@@ -86,22 +86,22 @@ TEST_CASE("many events are one statement and keep their order")
 TEST_CASE("a message is new to a handler exactly once, however many try at the same time")
 {
     outbox_fixture fixture;
-    const auto ask = [](db::session& session, const std::string& handler, const std::string& id) {
+    const auto is_first = [](db::session& session, const std::string& handler, const std::string& id) {
         return session.transact(
             [&](db::transaction& tx) { return outbox::is_first_delivery(tx, handler, id); });
     };
-    CHECK(ask(fixture.me, "a", "1"));
-    CHECK_FALSE(ask(fixture.me, "a", "1"));
-    CHECK(ask(fixture.me, "b", "1"));
-    CHECK(ask(fixture.me, "a", "2"));
+    CHECK(is_first(fixture.daemon_session, "a", "1"));
+    CHECK_FALSE(is_first(fixture.daemon_session, "a", "1"));
+    CHECK(is_first(fixture.daemon_session, "b", "1"));
+    CHECK(is_first(fixture.daemon_session, "a", "2"));
 
     // A handler that failed has not seen it.
     const auto fails = [](db::transaction& tx) {
         CHECK(outbox::is_first_delivery(tx, "a", "3"));
         throw std::runtime_error("not yet");
     };
-    CHECK_THROWS(fixture.me.transact(fails));
-    CHECK(ask(fixture.me, "a", "3"));
+    CHECK_THROWS(fixture.daemon_session.transact(fails));
+    CHECK(is_first(fixture.daemon_session, "a", "3"));
 
     std::atomic<int> firsts{0};
     std::vector<std::thread> all;
@@ -109,7 +109,7 @@ TEST_CASE("a message is new to a handler exactly once, however many try at the s
         all.emplace_back([&] {
             db::session session(fixture.data.settings_as(slices::enabled_slices().front().service));
             for (int n = 0; n < 50; ++n)
-                firsts += ask(session, "race", std::to_string(n)) ? 1 : 0;
+                firsts += is_first(session, "race", std::to_string(n)) ? 1 : 0;
         });
     for (auto& t : all)
         t.join();
@@ -119,19 +119,19 @@ TEST_CASE("a message is new to a handler exactly once, however many try at the s
 TEST_CASE("the purge takes inbox rows older than thirty days and no others")
 {
     outbox_fixture fixture;
-    fixture.me.transact([](db::transaction& tx) {
+    fixture.daemon_session.transact([](db::transaction& tx) {
         tx.exec_script(R"(
     insert into inbox (handler, message_id, received_at)
     select 'old', n::text, now() - interval '31 days'
     from generate_series(1, 6000) n;insert into inbox (handler, message_id, received_at)
     select 'young', n::text, now() - interval '29 days' from generate_series(1, 100) n)");
     });
-    const auto one = [](db::transaction& tx) { return outbox::purge_inbox(tx); };
-    CHECK(fixture.me.transact(one) == 5000);
-    CHECK(fixture.me.transact(one) == 1000);
-    CHECK(fixture.me.transact(one) == 0);
+    const auto purge = [](db::transaction& tx) { return outbox::purge_inbox(tx); };
+    CHECK(fixture.daemon_session.transact(purge) == 5000);
+    CHECK(fixture.daemon_session.transact(purge) == 1000);
+    CHECK(fixture.daemon_session.transact(purge) == 0);
     static constexpr db::statement left{
         "test.left", "select count(*) as n from inbox where handler = 'young'"};
-    CHECK(
-        fixture.me.transact([](db::transaction& tx) { return db::get<int>(tx.exec(left)[0], "n"); }) == 100);
+    CHECK(fixture.daemon_session.transact(
+              [](db::transaction& tx) { return db::get<int>(tx.exec(left)[0], "n"); }) == 100);
 }

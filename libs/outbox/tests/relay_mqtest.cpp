@@ -52,7 +52,8 @@ struct fixture
 {
     int outbox_row_count()
     {
-        return me.transact([](db::transaction& tx) { return db::get<int>(tx.exec(count_rows)[0], "n"); });
+        return daemon_session.transact(
+            [](db::transaction& tx) { return db::get<int>(tx.exec(count_rows)[0], "n"); });
     }
 
     bool wait_until(std::chrono::milliseconds limit, const std::function<bool()>& done)
@@ -72,7 +73,7 @@ struct fixture
     testkit::database data;
     testkit::broker broker{one_queue()};
     boost::asio::io_context loop;
-    db::session me{data.settings_as(slices::enabled_slices().front().service)};
+    db::session daemon_session{data.settings_as(slices::enabled_slices().front().service)};
 };
 
 } // namespace
@@ -113,9 +114,9 @@ TEST_CASE("every committed event arrives once, with its envelope as properties")
 TEST_CASE("a broker connection cut again and again loses no event")
 {
     fixture fixture;
-    testkit::tcp_proxy between(fixture.broker.url());
+    testkit::tcp_proxy proxy(fixture.broker.url());
     auto through = fixture.broker.settings();
-    through.addresses = amqp::parse_addresses(base::secret(between.url(fixture.broker.url())));
+    through.addresses = amqp::parse_addresses(base::secret(proxy.url(fixture.broker.url())));
     db::pool pool(
         fixture.loop.get_executor(), fixture.data.settings_as(slices::enabled_slices().front().service));
     amqp::publisher publisher(fixture.loop.get_executor(), through, one_queue());
@@ -136,9 +137,9 @@ TEST_CASE("a broker connection cut again and again loses no event")
         const auto body = [&](db::transaction& tx) { outbox::add_envelopes(tx, more); };
         testkit::run(fixture.loop, [&] { return pool.transact(body); });
         if (round % 3 == 1)
-            between.cut_after_sent(10'000); // in the middle of a batch
+            proxy.cut_after_sent(10'000); // in the middle of a batch
         else if (round % 3 == 2)
-            between.cut_after_received(50); // messages arrived, confirms did not
+            proxy.cut_after_received(50); // messages arrived, confirms did not
         fixture.wait_until(100ms, [&] { return false; });
     }
     CHECK(fixture.wait_until(90s, [&] { return fixture.outbox_row_count() == 0; }));

@@ -42,15 +42,15 @@ public:
             if (out.back() == events::delivery::confirmed)
                 arrived.push_back(message);
         }
-        if (takes.count() > 0)
-            co_await testkit::eventually_async(takes, [] { return false; });
+        if (latency.count() > 0)
+            co_await testkit::eventually_async(latency, [] { return false; });
         co_await testkit::eventually_async(1min, [this] { return !held; });
         --in_flight;
         co_return out;
     }
 
     decision decide;
-    std::chrono::milliseconds takes{0};
+    std::chrono::milliseconds latency{0};
     bool held = false;
     int batches = 0, in_flight = 0, max_in_flight = 0;
     std::map<std::string, int> attempts; // by message_id
@@ -97,7 +97,7 @@ struct relay_fixture
         by.transact([&](db::transaction& tx) { outbox::add_envelopes(tx, all); });
         return ids;
     }
-    std::vector<std::string> insert_events(int count) { return insert_events(count, me); }
+    std::vector<std::string> insert_events(int count) { return insert_events(count, daemon_session); }
 
     // Through the pool: wakes its relay.
     std::string insert_through_pool(db::pool& pool)
@@ -113,11 +113,12 @@ struct relay_fixture
         return base::to_string(envelope.id);
     }
 
+    // "-" stands for rows that nobody has claimed.
     std::vector<std::string> claimers()
     {
         constexpr db::statement names{
             "test.names", "select distinct coalesce(claimed_by, '-') as name from outbox order by 1"};
-        return me.transact([&](db::transaction& tx) {
+        return daemon_session.transact([&](db::transaction& tx) {
             std::vector<std::string> out;
             for (const auto& row : tx.exec(names))
                 out.push_back(db::get<std::string>(row, "name"));
@@ -129,18 +130,20 @@ struct relay_fixture
     {
         constexpr db::statement count{
             "test.count", "select count(*) as n from outbox where claimed_by is not null"};
-        return me.transact([&](db::transaction& tx) { return db::get<int>(tx.exec(count)[0], "n"); });
+        return daemon_session.transact(
+            [&](db::transaction& tx) { return db::get<int>(tx.exec(count)[0], "n"); });
     }
 
     int outbox_row_count()
     {
-        return me.transact([](db::transaction& tx) { return db::get<int>(tx.exec(count_rows)[0], "n"); });
+        return daemon_session.transact(
+            [](db::transaction& tx) { return db::get<int>(tx.exec(count_rows)[0], "n"); });
     }
 
     testkit::database data;
     db::settings options;
     boost::asio::io_context loop;
-    db::session me{data.settings_as(slices::enabled_slices().front().service)};
+    db::session daemon_session{data.settings_as(slices::enabled_slices().front().service)};
 };
 
 } // namespace
@@ -174,7 +177,7 @@ TEST_CASE("the process's own events are passed in memory, published without a cl
     settings.poll = 1h;
     settings.claimed_by = "me";
     outbox::relay relay(fixture.loop.get_executor(), pool, out, settings);
-    const auto before = fixture.insert_through_pool(pool); // nobody runs yet: left free
+    const auto before = fixture.insert_through_pool(pool); // no relay runs yet, so the row stays unclaimed
     CHECK(fixture.claimers() == std::vector<std::string>{"-"});
     fixture.run([&] { return relay.start(); });
     REQUIRE(fixture.wait_until(20s, [&] { return fixture.outbox_row_count() == 0; }));
@@ -202,7 +205,7 @@ TEST_CASE("the process's own events are passed in memory, published without a cl
     CHECK(out.attempts.size() == 3);
     CHECK(out.attempts[before] == 1);
     fixture.run([&] { return relay.stop(); });
-    fixture.insert_through_pool(pool); // nobody runs any more: left free
+    fixture.insert_through_pool(pool); // the relay has stopped, so the row stays unclaimed
     CHECK(fixture.claimers() == std::vector<std::string>{"-"});
     fixture.run([&] { return pool.stop(); });
 }
@@ -212,9 +215,9 @@ TEST_CASE("in-memory rows that the broker rejects are released and resent from t
     relay_fixture fixture;
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     scripted_publisher out;
-    bool away = true;
+    bool is_broker_down = true;
     out.decide = [&](const events::outgoing&, int) {
-        return away ? events::delivery::unknown : events::delivery::confirmed;
+        return is_broker_down ? events::delivery::unknown : events::delivery::confirmed;
     };
     outbox::relay_settings settings;
     settings.poll = 50ms;
@@ -227,7 +230,7 @@ TEST_CASE("in-memory rows that the broker rejects are released and resent from t
         return fixture.claimed_rows() <= settings.workers;
     })); // each worker probes the broker with one row
     CHECK(fixture.outbox_row_count() == 20);
-    away = false;
+    is_broker_down = false;
     CHECK(fixture.wait_until(10s, [&] { return fixture.outbox_row_count() == 0; }));
     CHECK(out.arrived.size() == 20);
     const auto id = fixture.insert_through_pool(pool);
@@ -242,7 +245,7 @@ TEST_CASE("a stream of in-memory rows does not keep the table's rows waiting")
     relay_fixture fixture;
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     scripted_publisher out;
-    out.takes = 20ms;
+    out.latency = 20ms;
     outbox::relay_settings settings;
     settings.workers = 1;
     settings.poll = 50ms;
@@ -281,7 +284,8 @@ TEST_CASE("what a killed process of this host had claimed is sent as soon as a r
         const auto ids = fixture.insert_events(1);
         constexpr db::statement claim{"test.claim", "update outbox set claimed_by = $2, claimed_until = "
                                                     "now() + interval '1 hour' where message_id = $1"};
-        fixture.me.transact([&](db::transaction& tx) { tx.exec(claim, *base::parse_uuid(ids[0]), name); });
+        fixture.daemon_session.transact(
+            [&](db::transaction& tx) { tx.exec(claim, *base::parse_uuid(ids[0]), name); });
         return ids[0];
     };
     // No process has a pid beyond the kernel's limit; ours belonged to another process before.
@@ -377,11 +381,11 @@ TEST_CASE("during a broker outage the relay probes with one row, then resumes at
     relay_fixture fixture;
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     scripted_publisher out;
-    bool away = true;
-    int asked = 0;
+    bool is_broker_down = true;
+    int published_count = 0;
     out.decide = [&](const events::outgoing&, int) {
-        ++asked;
-        return away ? events::delivery::unknown : events::delivery::confirmed;
+        ++published_count;
+        return is_broker_down ? events::delivery::unknown : events::delivery::confirmed;
     };
     outbox::relay_settings settings;
     settings.batch = 100;
@@ -390,9 +394,9 @@ TEST_CASE("during a broker outage the relay probes with one row, then resumes at
     fixture.run([&] { return relay.start(); });
     fixture.wait_until(3s, [] { return false; });
     // One full batch per worker, then single rows with growing pauses.
-    CHECK(asked <= 2 * settings.batch + 40);
+    CHECK(published_count <= 2 * settings.batch + 40);
     CHECK(fixture.outbox_row_count() == 1000);
-    away = false;
+    is_broker_down = false;
     CHECK(fixture.wait_until(20s, [&] { return out.arrived.size() == 1000; }));
     fixture.run([&] { return relay.stop(); });
     CHECK(fixture.outbox_row_count() == 0);
@@ -405,7 +409,7 @@ TEST_CASE("the claim of a relay that died runs out and another one sends")
     db::pool pool(fixture.loop.get_executor(), fixture.options);
     scripted_publisher out;
     fixture.insert_events(5);
-    fixture.me.transact([](db::transaction& tx) {
+    fixture.daemon_session.transact([](db::transaction& tx) {
         tx.exec_script("update outbox set claimed_by = 'dead', claimed_until = now() + interval '1 hour'");
     });
     outbox::relay_settings settings;
@@ -413,7 +417,7 @@ TEST_CASE("the claim of a relay that died runs out and another one sends")
     outbox::relay relay(fixture.loop.get_executor(), pool, out, settings);
     fixture.run([&] { return relay.start(); });
     CHECK_FALSE(fixture.wait_until(200ms, [&] { return !out.arrived.empty(); }));
-    fixture.me.transact(
+    fixture.daemon_session.transact(
         [](db::transaction& tx) { tx.exec_script("update outbox set claimed_until = now()"); });
     CHECK(fixture.wait_until(10s, [&] { return out.arrived.size() == 5; }));
     fixture.run([&] { return relay.stop(); });
@@ -450,7 +454,7 @@ TEST_CASE("an event that can't be sent for a minute shows in the health")
     scripted_publisher out;
     out.decide = [](const events::outgoing&, int) { return events::delivery::unknown; };
     fixture.insert_events(1);
-    fixture.me.transact([](db::transaction& tx) {
+    fixture.daemon_session.transact([](db::transaction& tx) {
         tx.exec_script("update outbox set created_at = now() - interval '2 minutes'");
     });
     outbox::relay_settings settings;
@@ -477,14 +481,14 @@ TEST_CASE("two relays with lost confirms, refusals and cut connections lose noth
     std::cout << "relay property test, seed " << seed << std::endl;
     std::mt19937 random(seed);
     relay_fixture fixture;
-    testkit::tcp_proxy between(fixture.data.url());
+    testkit::tcp_proxy proxy(fixture.data.url());
     auto options = fixture.options;
-    options.url = base::secret(between.url(options.url.expose()));
+    options.url = base::secret(proxy.url(options.url.expose()));
     db::pool first(fixture.loop.get_executor(), options);
     db::pool second(fixture.loop.get_executor(), options);
 
     scripted_publisher out;
-    out.takes = 2ms;
+    out.latency = 2ms;
     std::map<std::string, int> lost_confirms, sent;
     out.decide = [&](const events::outgoing& message, int) {
         const auto dice = random() % 100;
@@ -527,7 +531,7 @@ TEST_CASE("two relays with lost confirms, refusals and cut connections lose noth
             }
         fixture.wait_until(std::chrono::milliseconds(random() % 60), [] { return false; });
         if (random() % 4 == 0) {
-            between.reset_connections();
+            proxy.reset_connections();
             ++cuts;
         }
     }

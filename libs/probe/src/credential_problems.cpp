@@ -37,9 +37,9 @@ problem_severity severity_of(credential_problem problem)
 bool may_be_saved(const std::vector<credential_problem>& problems, bool is_confirmed)
 {
     return std::all_of(problems.begin(), problems.end(), [&](credential_problem problem) {
-        const auto weight = severity_of(problem);
-        return weight == problem_severity::warning ||
-               (weight == problem_severity::unverified && is_confirmed);
+        const auto severity = severity_of(problem);
+        return severity == problem_severity::warning ||
+               (severity == problem_severity::unverified && is_confirmed);
     });
 }
 

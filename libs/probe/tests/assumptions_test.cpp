@@ -4,6 +4,7 @@
 
 using coursegate::probe::summary;
 
+// The keys are the IDs of assumptions: S1 is the gradebook, S7 the students' tokens, and B8 that a video plays.
 TEST_CASE("a course needs the gradebook or its students' tokens")
 {
     CHECK(summary::from_json(R"({"S1": "fails", "S7": "holds"})").is_good());

@@ -64,8 +64,8 @@ public:
     {
         journal_.add("start " + name_);
         co_await async::sleep_for(start_takes);
-        if (!start_fails.empty())
-            throw std::runtime_error(start_fails);
+        if (!start_error.empty())
+            throw std::runtime_error(start_error);
         journal_.add("started " + name_);
     }
     async::task<void> stop() override
@@ -86,7 +86,7 @@ public:
 
     std::chrono::microseconds start_takes{1ms};
     std::chrono::microseconds stop_takes{1ms};
-    std::string start_fails;
+    std::string start_error;
     bool stop_fails = false;
     std::atomic<bool> ok{true};
 
@@ -203,7 +203,7 @@ TEST_CASE("a component that can't start ends the start with one message, and wha
     fake_component first{"a", journal};
     fake_component second{"b", journal};
     fake_component c{"c", journal};
-    second.start_fails = "connection refused";
+    second.start_error = "connection refused";
     CHECK_THROWS_WITH(daemon.start_in_order({first, second, c}), "b failed to start: connection refused");
     CHECK(journal.all() == std::vector<std::string>{"start a", "started a", "start b", "stop b", "stopped b",
                                "stop a", "stopped a"});
@@ -398,7 +398,7 @@ TEST_CASE("metrics show the process, the timers and the readiness")
     CHECK_THAT(response.body, Contains("process_resident_memory_bytes"));
 }
 
-TEST_CASE("the log says when it is ready and how long that took, then every change")
+TEST_CASE("the log says when the daemon is ready, how long that took, and when it has stopped")
 {
     const testkit::captured_log log;
     journal journal;

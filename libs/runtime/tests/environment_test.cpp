@@ -139,7 +139,7 @@ TEST_CASE("a secret comes from the variable or from the file it names, and is ne
     CHECK(env.secret("A", "a").expose() == "from-env-xyz");
     CHECK(env.secret("B", "b").expose() == "from-a-file-xyz");
     CHECK(env.secret("C", "c").expose() == "two\nlines-xyz");
-    CHECK(env.secret("NONE", "not needed", false).empty());
+    CHECK(env.secret("NONE", "not needed", /*required=*/false).empty());
     CHECK_NOTHROW(env.throw_if_errors());
     CHECK(log::redact("x from-env-xyz y from-a-file-xyz z") == "x *** y *** z");
     CHECK(env.secret("D", "d").empty());
@@ -153,9 +153,9 @@ TEST_CASE("a setting that would fail at its first use is refused at the start, w
         environment env{values{{"SMTP_URL", "smtps://a@example.org:secret@smtp.example.org"},
             {"MAIL_FROM", "a@example.org"}, {name, value}}};
         runtime::read_mail_settings(env, "https://example.org", "tests");
-        runtime::read_bot_token(env, "BOT_TOKEN", "a token", false);
+        runtime::read_bot_token(env, "BOT_TOKEN", "a token", /*required=*/false);
         env.text("ANY_CLIENT_ID", "an ID", "");
-        env.secret("ANY_KEY", "a key", false);
+        env.secret("ANY_KEY", "a key", /*required=*/false);
         return errors_of(env);
     };
     CHECK(errors_with("BOT_TOKEN", " 17:token-of-a-bot\r\n").empty());

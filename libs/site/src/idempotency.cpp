@@ -48,22 +48,24 @@ std::string table_of(const pqxx::row& row)
 
 constexpr std::string_view ciphertext_column = "response_ciphertext";
 
+// `row_key` is the row's part of the encryption context.
 stored_response load_stored_response(
-    db::transaction& tx, const base::keyring& keys, const idempotent_call& call, const std::string& row)
+    db::transaction& tx, const base::keyring& keys, const idempotent_call& call, const std::string& row_key)
 {
     const auto found = tx.exec(select_response, call.principal, call.key);
     if (found.empty())
         throw std::runtime_error("idempotency key was deleted concurrently"); // purged: try again
     const auto& existing = found[0];
     if (db::get<std::string>(existing, "route") != call.route ||
-        db::get_bytes(existing, "body_hash") != call.body_hash)
+        db::get_bytes(existing, "body_hash") != call.request_hash)
         throw request_error(error_kind::conflict, slug::idempotency_key_reused,
             "This idempotency key was already used for a different request. Use a new key.",
             "Idempotency-Key");
     const auto plaintext = keys.decrypt(
-        {table_of(existing), ciphertext_column, row}, db::get_bytes(existing, "response_ciphertext"));
+        {table_of(existing), ciphertext_column, row_key}, db::get_bytes(existing, "response_ciphertext"));
     stored_response out;
     out.status = db::get<int>(existing, "status");
+    // value() throws if SECRET_KEY was lost. The request then fails, which is safer than doing the write again.
     out.body = plaintext.value().expose();
     out.replayed = true;
     return out;
@@ -90,12 +92,12 @@ stored_response run_idempotent(db::transaction& tx, const base::keyring& keys,
 {
     if (!call)
         return work();
-    const auto row = call->principal + "/" + call->key;
+    const auto row_key = call->principal + "/" + call->key;
     tx.exec(delete_expired_key, call->principal, call->key);
     const auto claimed =
-        tx.exec(claim_key, call->principal, call->key, call->route, db::bytea_param(call->body_hash));
+        tx.exec(claim_key, call->principal, call->key, call->route, db::bytea_param(call->request_hash));
     if (claimed.empty())
-        return load_stored_response(tx, keys, *call, row);
+        return load_stored_response(tx, keys, *call, row_key);
 
     require_storage_quota(tx, *call);
     auto out = work();
@@ -104,7 +106,7 @@ stored_response run_idempotent(db::transaction& tx, const base::keyring& keys,
     else
         tx.exec(save_response, call->principal, call->key, out.status,
             db::bytea_param(
-                keys.encrypt({table_of(claimed[0]), ciphertext_column, row}, base::secret(out.body))));
+                keys.encrypt({table_of(claimed[0]), ciphertext_column, row_key}, base::secret(out.body))));
     return out;
 }
 
@@ -117,7 +119,7 @@ std::optional<idempotent_call> idempotent_call_of(const http::request& request, 
     out.principal = by.principal;
     out.key = validate_key(*key, "Idempotency-Key", 200);
     out.route = request.method + " " + request.path;
-    out.body_hash = base::sha256(request.target + "\n" + request.body);
+    out.request_hash = base::sha256(request.target + "\n" + request.body);
     return out;
 }
 

@@ -97,7 +97,7 @@ idempotent_call form_idempotency_key(const visitor& viewer, const http::request&
     out.principal = viewer.name();
     out.key = base::to_string(validate_uuid(submitted.text("nonce"), "nonce"));
     out.route = request.method + " " + request.path;
-    out.body_hash = base::sha256(request.target + "\n" + request.body);
+    out.request_hash = base::sha256(request.target + "\n" + request.body);
     return out;
 }
 

@@ -13,7 +13,7 @@ TEST_CASE("link previews and scripts are not counted as visitors")
         CHECK_FALSE(is_human_user_agent(robot));
 }
 
-TEST_CASE("a source tag keeps only letters, digits and joints")
+TEST_CASE("a source tag keeps only letters, digits, hyphens and underscores")
 {
     CHECK(normalize_source_tag(" Live-42_ВК ") == "live-42_вк");
     CHECK(normalize_source_tag("-=cmd('<b>')\xD0") == "cmdb");

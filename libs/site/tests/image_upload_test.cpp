@@ -22,7 +22,7 @@ TEST_CASE("a user's many images delay another user by one image")
         async::task_group uploads(loop.get_executor());
         for (const char name : std::string("mmmma"))
             uploads.spawn("upload", [&upload, name] { return upload(name); });
-        co_await uploads.close(false);
+        co_await uploads.close(/*cancel=*/false);
     });
     CHECK(finished == "mammm");
 }

@@ -209,8 +209,8 @@ TEST_CASE("a daemon reads more than 4 KB only where web-gateway has announced th
     const std::string long_body(300'000, 'a');
     CHECK(daemon.send_signed("POST", secret_path, long_body, caller{}).body.size() == long_body.size() + 9);
 
-    const auto announced = [&](const base::secret& key, const std::string& target, std::size_t bytes,
-                               int age) {
+    const auto status_when_announced = [&](const base::secret& key, const std::string& target,
+                                           std::size_t bytes, int age) {
         http::client_request request;
         request.method = "POST";
         request.url = "http://127.0.0.1:" + std::to_string(daemon.server.port()) + secret_path;
@@ -222,11 +222,12 @@ TEST_CASE("a daemon reads more than 4 KB only where web-gateway has announced th
         return testkit::run(daemon.loop, [&] { return daemon.web.send(request); }).value().status;
     };
     // Read, and not the body that was signed.
-    CHECK(announced(token, secret_path, long_body.size(), 0) == 401);
-    CHECK(announced(token, secret_path, long_body.size(), 120) == 413);
-    CHECK(announced(token, secret_path, 5000, 0) == 413);
-    CHECK(announced(token, "/guests", long_body.size(), 0) == 413);
-    CHECK(announced(base::secret("the-token-of-another-daemon"), secret_path, long_body.size(), 0) == 413);
+    CHECK(status_when_announced(token, secret_path, long_body.size(), 0) == 401);
+    CHECK(status_when_announced(token, secret_path, long_body.size(), 120) == 413);
+    CHECK(status_when_announced(token, secret_path, 5000, 0) == 413);
+    CHECK(status_when_announced(token, "/guests", long_body.size(), 0) == 413);
+    CHECK(status_when_announced(
+              base::secret("the-token-of-another-daemon"), secret_path, long_body.size(), 0) == 413);
 }
 
 TEST_CASE("a daemon tells web-gateway, and nobody else, whether a provider's URL is valid")

@@ -104,14 +104,14 @@ struct own_role
 
 TEST_CASE("every migration of the build applies to an empty database, and again changes nothing")
 {
-    testkit::database empty(false);
+    testkit::database empty(/*migrated=*/false);
     for (const auto& a : db::migrate(empty.owner(), slices::migrations()))
         CHECK_FALSE(a.already_applied);
     for (const auto& a : db::migrate(empty.owner(), slices::migrations()))
         CHECK(a.already_applied);
 }
 
-TEST_CASE("each role can do its own work and is rejected everything else", "[slow]")
+TEST_CASE("each role can do its own work and is denied everything else", "[slow]")
 {
     testkit::database data;
     const auto all = relations(data.owner());
@@ -127,39 +127,40 @@ TEST_CASE("each role can do its own work and is rejected everything else", "[slo
                 [&](const relation& r) { return r.qualified_name() == view && r.kind != "r"; }));
         }
 
-        for (const auto& role : all) {
-            INFO(role.qualified_name());
-            const bool own = contains(slice.schemas, role.schema);
+        for (const auto& object : all) {
+            INFO(object.qualified_name());
+            const bool own = contains(slice.schemas, object.schema);
             const auto may = [&](const std::string& sql) { return permission_error(me, sql).empty(); };
-            if (role.kind == "S") {
-                CHECK(may("select nextval('" + role.qualified_name() + "')") == own);
-                CHECK_FALSE(may("select setval('" + role.qualified_name() + "', 1)"));
+            if (object.kind == "S") {
+                CHECK(may("select nextval('" + object.qualified_name() + "')") == own);
+                CHECK_FALSE(may("select setval('" + object.qualified_name() + "', 1)"));
                 continue;
             }
-            const bool is_table = role.kind == "r" || role.kind == "p";
-            const bool writes = own && is_table && role.name != "schema_migrations";
-            CHECK(may("select 1 from " + role.qualified_name() + " limit 0") ==
-                  (own || contains(slice.reads, role.qualified_name())));
-            const bool changes = writes && !contains(slice.append_only, role.qualified_name());
-            CHECK(may("delete from " + role.qualified_name() + " where false") == changes);
+            const bool is_table = object.kind == "r" || object.kind == "p";
+            const bool writes = own && is_table && object.name != "schema_migrations";
+            CHECK(may("select 1 from " + object.qualified_name() + " limit 0") ==
+                  (own || contains(slice.reads, object.qualified_name())));
+            const bool changes = writes && !contains(slice.append_only, object.qualified_name());
+            CHECK(may("delete from " + object.qualified_name() + " where false") == changes);
             if (is_table)
                 CHECK(
                     may("do $$ begin execute (select format('update %s set %I = %I where false', '" +
-                        role.qualified_name() + "', attname, attname) from pg_attribute where attrelid = '" +
-                        role.qualified_name() +
+                        object.qualified_name() +
+                        "', attname, attname) from pg_attribute where attrelid = '" +
+                        object.qualified_name() +
                         "'::regclass and attnum > 0 and attgenerated = '' and attidentity = '' and not attisdropped"
                         " limit 1); end $$") == changes);
-            CHECK(may("insert into " + role.qualified_name() + " default values") == writes);
+            CHECK(may("insert into " + object.qualified_name() + " default values") == writes);
             if (is_table) {
-                CHECK_FALSE(may("truncate " + role.qualified_name()));
-                CHECK_FALSE(may("alter table " + role.qualified_name() + " add column mine int"));
-                CHECK_FALSE(may("drop table " + role.qualified_name()));
-                CHECK_FALSE(may("create index on " + role.qualified_name() + " ((1))"));
+                CHECK_FALSE(may("truncate " + object.qualified_name()));
+                CHECK_FALSE(may("alter table " + object.qualified_name() + " add column mine int"));
+                CHECK_FALSE(may("drop table " + object.qualified_name()));
+                CHECK_FALSE(may("create index on " + object.qualified_name() + " ((1))"));
                 // GRANT without the right to is only a warning: what counts is that nothing was given.
-                CHECK_FALSE(may("grant select on " + role.qualified_name() +
+                CHECK_FALSE(may("grant select on " + object.qualified_name() +
                                 " to public; do $$ begin if not exists (select from pg_class c,"
                                 " aclexplode(c.relacl) a where c.oid = '" +
-                                role.qualified_name() +
+                                object.qualified_name() +
                                 "'::regclass and a.grantee = 0)"
                                 " then raise insufficient_privilege; end if; end $$"));
             }
@@ -200,7 +201,7 @@ TEST_CASE("append-only tables are declared, and only the data of deleted account
                        " values ('admin-token', 'user.create', 'user/" +
                        ann + "', 'asked by mail', 'r')");
     });
-    const auto why = [&] {
+    const auto audit_reason = [&] {
         constexpr db::statement statement{
             "test.s", "select coalesce(reason, 'forgotten') as reason from accounts.audit_log"};
         return data.owner().transact(
@@ -213,11 +214,11 @@ TEST_CASE("append-only tables are declared, and only the data of deleted account
     }
     db::session gateway(data.settings_as("web-gateway"));
     gateway.transact([&](db::transaction& tx) { tx.exec_script(forget); });
-    CHECK(why() == "asked by mail");
+    CHECK(audit_reason() == "asked by mail");
     gateway.transact([&](db::transaction& tx) {
         tx.exec_script("update accounts.users set deleted_at = now();" + forget);
     });
-    CHECK(why() == "forgotten");
+    CHECK(audit_reason() == "forgotten");
 }
 
 TEST_CASE("a role writes its own outbox, inbox and leases by their plain names")

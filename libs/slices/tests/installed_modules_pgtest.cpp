@@ -42,9 +42,9 @@ TEST_CASE("each module can be added to the core with only what it requires, and 
     const slices::scoped_modules core_only(slices::module_set{});
     testkit::database data;
     const auto before = hash_of_views(data);
-    for (const auto& one : slices::all_modules()) {
-        INFO(one);
-        const auto modules = slices::with_required({one});
+    for (const auto& module_name : slices::all_modules()) {
+        INFO(module_name);
+        const auto modules = slices::with_required({module_name});
         migrate_to(data, modules);
         CHECK(installed_in(data) == modules);
         for (const auto& slice : slices::slices_for(modules)) {
@@ -130,7 +130,7 @@ TEST_CASE("a module whose installation was interrupted can be removed")
 
 TEST_CASE("modules can be removed after the first migration was interrupted")
 {
-    testkit::database empty(false);
+    testkit::database empty(/*migrated=*/false);
     auto begun = slices::migrations();
     std::erase_if(begun, [](const db::migration& m) { return m.is_repeatable(); });
     db::migrate(empty.owner(), begun);

@@ -18,7 +18,8 @@ namespace {
 
 using slices::encrypted_column;
 
-base::keyring make_keyring(const std::string& letters) // "no": the key of 'n' in front of that of 'o'
+// One key per letter, in order. The tests use 'o' for the old key and 'n' for the new one, so "no" has both.
+base::keyring make_keyring(const std::string& letters)
 {
     std::string list;
     for (const char c : letters)

@@ -66,7 +66,7 @@ TEST_CASE("an upgraded database has the definitions of a fresh one, and its exte
     "[slow]")
 {
     const next_release next;
-    testkit::database upgraded, fresh(false);
+    testkit::database upgraded, fresh(/*migrated=*/false);
     const auto count_pages = [&] {
         return upgraded.query_number("select count(*) from accounts.v_staff_pages");
     };

@@ -39,14 +39,14 @@ TEST_CASE("an empty database is empty, and a database goes with its object")
 {
     std::string name;
     {
-        testkit::database empty(false);
+        testkit::database empty(/*migrated=*/false);
         name = empty.url().substr(empty.url().rfind('/') + 1);
         CHECK(query_number(
                   empty.owner(), "select count(*) as n from pg_namespace where nspname = 'learning'") == 0);
         CHECK(query_number(empty.owner(),
                   "select count(*) as n from pg_database where datname = '" + name + "'") == 1);
     }
-    testkit::database other(false);
+    testkit::database other(/*migrated=*/false);
     CHECK(query_number(
               other.owner(), "select count(*) as n from pg_database where datname = '" + name + "'") == 0);
 }

@@ -35,8 +35,8 @@ TEST_CASE("a coroutine that does not end fails the test after its limit")
 
 TEST_CASE("eventually waits for the condition and no longer than its limit")
 {
-    int asked = 0;
-    CHECK(testkit::eventually(5s, [&] { return ++asked == 3; }));
+    int calls = 0;
+    CHECK(testkit::eventually(5s, [&] { return ++calls == 3; }));
     CHECK_FALSE(testkit::eventually(30ms, [] { return false; }));
 
     boost::asio::io_context loop;

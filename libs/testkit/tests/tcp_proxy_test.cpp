@@ -86,29 +86,29 @@ struct client
 TEST_CASE("bytes pass in both directions and are counted")
 {
     echo_server server;
-    testkit::tcp_proxy between("127.0.0.1", server.port());
-    client client(between.port());
+    testkit::tcp_proxy proxy("127.0.0.1", server.port());
+    client client(proxy.port());
     client.send("hello");
     CHECK(client.receive(5) == "hello");
-    CHECK(between.open_connections() == 1);
-    CHECK(between.accepted_connections() == 1);
-    CHECK(between.bytes_sent() == 5);
-    CHECK(between.bytes_received() == 5);
+    CHECK(proxy.open_connections() == 1);
+    CHECK(proxy.accepted_connections() == 1);
+    CHECK(proxy.bytes_sent() == 5);
+    CHECK(proxy.bytes_received() == 5);
 }
 
 TEST_CASE("a cut resets what is open and lets new connections in")
 {
     echo_server server;
-    testkit::tcp_proxy between("127.0.0.1", server.port());
-    client connection(between.port());
+    testkit::tcp_proxy proxy("127.0.0.1", server.port());
+    client connection(proxy.port());
     connection.send("a");
     CHECK(connection.receive(1) == "a");
-    between.reset_connections();
+    proxy.reset_connections();
     connection.receive(1);
     CHECK(connection.last_error == asio::error::connection_reset);
-    CHECK(testkit::eventually(20s, [&] { return between.open_connections() == 0; }));
+    CHECK(testkit::eventually(20s, [&] { return proxy.open_connections() == 0; }));
 
-    client again(between.port());
+    client again(proxy.port());
     again.send("b");
     CHECK(again.receive(1) == "b");
 }
@@ -116,13 +116,13 @@ TEST_CASE("a cut resets what is open and lets new connections in")
 TEST_CASE("refused connections end at once")
 {
     echo_server server;
-    testkit::tcp_proxy between("127.0.0.1", server.port());
-    between.set_refusing(true);
-    client connection(between.port());
+    testkit::tcp_proxy proxy("127.0.0.1", server.port());
+    proxy.set_refusing(true);
+    client connection(proxy.port());
     connection.receive(1);
     CHECK(connection.last_error);
-    between.set_refusing(false);
-    client again(between.port());
+    proxy.set_refusing(false);
+    client again(proxy.port());
     again.send("b");
     CHECK(again.receive(1) == "b");
 }
@@ -130,23 +130,23 @@ TEST_CASE("refused connections end at once")
 TEST_CASE("paused bytes wait and then arrive")
 {
     echo_server server;
-    testkit::tcp_proxy between("127.0.0.1", server.port());
-    client client(between.port());
+    testkit::tcp_proxy proxy("127.0.0.1", server.port());
+    client client(proxy.port());
     client.send("a");
     CHECK(client.receive(1) == "a");
-    between.pause();
+    proxy.pause();
     client.send("b");
     CHECK_FALSE(testkit::eventually(100ms, [&] { return client.socket.available() > 0; }));
-    between.resume();
+    proxy.resume();
     CHECK(client.receive(1) == "b");
 }
 
 TEST_CASE("a delay holds each direction")
 {
     echo_server server;
-    testkit::tcp_proxy between("127.0.0.1", server.port());
-    between.set_delay(40ms);
-    client client(between.port());
+    testkit::tcp_proxy proxy("127.0.0.1", server.port());
+    proxy.set_delay(40ms);
+    client client(proxy.port());
     const auto began = std::chrono::steady_clock::now();
     client.send("a");
     CHECK(client.receive(1) == "a");
@@ -156,30 +156,30 @@ TEST_CASE("a delay holds each direction")
 TEST_CASE("after a half-close the client sees EOF and the server still receives")
 {
     echo_server server;
-    testkit::tcp_proxy between("127.0.0.1", server.port());
-    client client(between.port());
+    testkit::tcp_proxy proxy("127.0.0.1", server.port());
+    client client(proxy.port());
     client.send("a");
     CHECK(client.receive(1) == "a");
-    between.half_close();
+    proxy.half_close();
     client.receive(1);
     CHECK(client.last_error == asio::error::eof);
     client.send("b");
-    CHECK(testkit::eventually(20s, [&] { return between.bytes_sent() == 2; }));
+    CHECK(testkit::eventually(20s, [&] { return proxy.bytes_sent() == 2; }));
 }
 
 TEST_CASE("a connection can be cut after a number of bytes either way")
 {
     echo_server server;
-    testkit::tcp_proxy between("127.0.0.1", server.port());
+    testkit::tcp_proxy proxy("127.0.0.1", server.port());
     {
-        client client(between.port());
-        between.cut_after_received(3);
+        client client(proxy.port());
+        proxy.cut_after_received(3);
         client.send("abcdef");
         CHECK(client.receive(6) == "abc");
         CHECK(client.last_error);
     }
-    client client(between.port());
-    between.cut_after_sent(2);
+    client client(proxy.port());
+    proxy.cut_after_sent(2);
     client.send("abcdef");
     CHECK(client.receive(6).size() <= 2);
     CHECK(client.last_error);
@@ -187,11 +187,11 @@ TEST_CASE("a connection can be cut after a number of bytes either way")
 
 TEST_CASE("a URL is rewritten to the proxy, whatever else it contains")
 {
-    testkit::tcp_proxy between("postgresql://user:p%40ss@db.example:5433/name?x=a/b");
-    const auto here = "127.0.0.1:" + std::to_string(between.port());
-    CHECK(between.url("postgresql://user:p%40ss@db.example:5433/name?x=a/b") ==
+    testkit::tcp_proxy proxy("postgresql://user:p%40ss@db.example:5433/name?x=a/b");
+    const auto here = "127.0.0.1:" + std::to_string(proxy.port());
+    CHECK(proxy.url("postgresql://user:p%40ss@db.example:5433/name?x=a/b") ==
           "postgresql://user:p%40ss@" + here + "/name?x=a/b");
-    CHECK(between.url("amqp://u:p@host") == "amqp://u:p@" + here);
-    CHECK(between.url("http://host/path") == "http://" + here + "/path");
-    CHECK_THROWS(between.url("nonsense"));
+    CHECK(proxy.url("amqp://u:p@host") == "amqp://u:p@" + here);
+    CHECK(proxy.url("http://host/path") == "http://" + here + "/path");
+    CHECK_THROWS(proxy.url("nonsense"));
 }

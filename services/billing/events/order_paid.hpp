@@ -27,7 +27,7 @@ struct order_paid
 
     // "user/<uuid>"
     std::string subject() const { return events::subject_of_user(user_id); }
-    void list(auto& fields)
+    void visit_fields(auto& fields)
     {
         fields.uuid("order_id", order_id);
         fields.id("number", number);

@@ -24,7 +24,7 @@ struct refund_succeeded
 
     // "user/<uuid>"
     std::string subject() const { return events::subject_of_user(user_id); }
-    void list(auto& fields)
+    void visit_fields(auto& fields)
     {
         fields.uuid("refund_id", refund_id);
         fields.uuid("order_id", order_id);

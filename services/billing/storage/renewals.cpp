@@ -139,6 +139,7 @@ constexpr db::statement insert_lost_payment{"billing.insert_lost_payment", R"(
     select $1, $1, order_id, $3, currency, $5, 'open', $4, now(), $7, true from billing.orders
     where order_id = $2 and currency = $6 on conflict do nothing)"};
 
+// The payment matches if its provider_object_id is $2, or if either of the two is null.
 constexpr db::statement select_same_payment{"billing.select_same_payment",
     "select from billing.payments where payment_id = $1 and coalesce(provider_object_id = $2, true)"};
 

@@ -187,7 +187,8 @@ TEST_CASE("a buyer is redirected to the provider, pays, and returns to unlocked 
     CHECK(page_contains(receipt, "Одна тысяча пятьсот рублей 00 коп."));
     CHECK(page_contains(receipt, "anna@example.org"));
     CHECK_THAT(receipt, Catch::Contains("School Ltd") && Catch::Contains("7707083893"));
-    CHECK(std::count(receipt.begin(), receipt.end(), '\f') == 1); // pages
+    CHECK(std::count(receipt.begin(), receipt.end(), '\f') ==
+          1); // one page: pdftotext ends each with a form feed
 }
 
 TEST_CASE(
@@ -338,28 +339,28 @@ TEST_CASE("no URL places an order, and a buyer's choice survives sign-in and a s
 TEST_CASE("an API order reports its unlock mode, and is rejected if the mode has changed", "[buyer]")
 {
     storefront_fixture shop;
-    const auto orders = [&](const std::string& mode) {
+    const auto order_in_mode = [&](const std::string& mode) {
         return shop.gateway
             .call(shop.anna, "POST", "/v1/me/purchases",
                 R"({"payment_method": "yookassa", "currency": "RUB", "amount": "1500", "product_id": ")" +
                     base::to_string(shop.product) + R"(", "unlock_mode": ")" + mode + "\"}")
             .text;
     };
-    CHECK(page_contains(orders("on_progress"), "unlock_mode_changed"));
+    CHECK(page_contains(order_in_mode("on_progress"), "unlock_mode_changed"));
     CHECK(shop.query_value("select count(*) from billing.orders") == "0");
-    CHECK(page_contains(orders("immediate"), "All videos unlock immediately."));
+    CHECK(page_contains(order_in_mode("immediate"), "All videos unlock immediately."));
 }
 
 TEST_CASE("a refund request uses the schedule in force at the order, and is refunded once", "[buyer]")
 {
     storefront_fixture shop;
-    const auto set_scale = [&](const std::string& days, const std::string& percents) {
+    const auto set_refund_schedule = [&](const std::string& days, const std::string& percents) {
         shop.sql(
             "insert into billing.seller_terms select seller_id, clock_timestamp(), 'company', 'School Ltd', '7707083893',"
             " 'https://school.test/offer', '', 'We keep **little**.', '" +
             days + "', '" + percents + "' from billing.sellers");
     };
-    set_scale("{7,30}", "{100,50}");
+    set_refund_schedule("{7,30}", "{100,50}");
     const auto page = shop.get_page("/shop/" + base::to_string(shop.product));
     for (const auto* line :
         {"School Ltd", "tax ID 7707083893", "https://school.test/offer", "Full refund within 7 days"})
@@ -368,15 +369,15 @@ TEST_CASE("a refund request uses the schedule in force at the order, and is refu
         shop.get_page("/shops/" + base::to_string(shop.seller) + "/terms"), "<strong>little</strong>"));
     const auto location = shop.submit_checkout(page);
     const auto purchase = location.substr(0, location.find('?'));
-    const auto asks = [&](const site::visitor& viewer) {
+    const auto request_refund = [&](const site::visitor& viewer) {
         return shop.gateway.post(viewer, purchase + "/refund-request", {{"reason", "Too hard"}}).status;
     };
-    CHECK(asks(shop.anna) == 422); // nothing is paid
+    CHECK(request_refund(shop.anna) == 422); // nothing is paid
     shop.fake_api.simulate_payment(shop.last_provider_payment_id());
     shop.poll_payments();
-    set_scale("{1}", "{10}");
+    set_refund_schedule("{1}", "{10}");
     shop.sql("update billing.orders set paid_at = now() - interval '8 days', ends_at = now()");
-    CHECK(asks(shop.anna) == 422); // used up
+    CHECK(request_refund(shop.anna) == 422); // the access has ended
     shop.sql("update billing.orders set ends_at = null");
     CHECK(page_contains(shop.get_page(purchase), "Under the refund policy for this order, 750"));
     const auto paid = base::parse_uuid(shop.query_value("select payment_id from billing.payments")).value();
@@ -386,9 +387,9 @@ TEST_CASE("a refund request uses the schedule in force at the order, and is refu
     shop.transact([&](db::transaction& tx) {
         close_dispute(tx, shop.clara, disputed.dispute_id, dispute_outcome::won);
     });
-    CHECK(asks(shop.add_visitor("eve@example.org")) == 404);
-    CHECK(asks(shop.anna) == 303);
-    CHECK(asks(shop.anna) == 303);
+    CHECK(request_refund(shop.add_visitor("eve@example.org")) == 404);
+    CHECK(request_refund(shop.anna) == 303);
+    CHECK(request_refund(shop.anna) == 303);
     CHECK(page_contains(shop.get_page(purchase), "You have requested a refund."));
 
     const auto order_id = base::parse_uuid(purchase.substr(purchase.rfind('/') + 1)).value();
@@ -403,7 +404,7 @@ TEST_CASE("a refund request uses the schedule in force at the order, and is refu
     CHECK(shop.query_value("select count(*) from billing.refund_requests where reason <> ''") == "0");
 }
 
-TEST_CASE("a used attempt has no refund button, and a declined request notifies its buyer once",
+TEST_CASE("homework that was used has no refund button, and a declined request notifies its buyer once",
     "[buyer][with-fulfilment]")
 {
     storefront_fixture shop;
@@ -414,7 +415,7 @@ TEST_CASE("a used attempt has no refund button, and a declined request notifies 
     const auto has_button = [&] {
         return shop.get_page(purchase).find("/refund-request") != std::string::npos;
     };
-    const auto asks = [&] {
+    const auto request_refund = [&] {
         return shop.gateway.post(shop.anna, purchase + "/refund-request", {{"reason", "Too hard"}}).status;
     };
     shop.sql(R"(
@@ -429,18 +430,19 @@ TEST_CASE("a used attempt has no refund button, and a declined request notifies 
     shop.sql("update billing.orders set contents = contents - 0");
     CHECK(!has_button());
     CHECK(shop.get_page(purchase).find("Go to videos") == std::string::npos);
-    CHECK(asks() == 422);
+    CHECK(request_refund() == 422);
     shop.sql("update fulfilment.tasks set state = 'cancelled', ended_at = now()");
     CHECK(has_button());
-    CHECK(asks() == 303);
+    CHECK(request_refund() == 303);
 
     const auto order_id = base::parse_uuid(purchase.substr(purchase.rfind('/') + 1)).value();
-    const auto declines = [&](const std::string& why) {
-        shop.transact([&](db::transaction& tx) { decline_refund(tx, shop.clara, order_id, why); });
+    const auto decline_request = [&](const std::string& reason_for_buyer) {
+        shop.transact(
+            [&](db::transaction& tx) { decline_refund(tx, shop.clara, order_id, reason_for_buyer); });
     };
-    CHECK_THROWS_WITH(declines(" "), Catch::Contains("reason for the buyer"));
-    declines("The work was checked");
-    declines("A resent form");
+    CHECK_THROWS_WITH(decline_request(" "), Catch::Contains("reason for the buyer"));
+    decline_request("The work was checked");
+    decline_request("A resent form");
     shop.transact([&](db::transaction& tx) {
         approve_refund(tx, shop.clara, order_id, {100, currency::rub}, "stale tab");
     });
@@ -467,23 +469,24 @@ TEST_CASE("a refund by other means counts towards a request, and a stale page pa
     REQUIRE(
         shop.gateway.post(shop.anna, purchase + "/refund-request", {{"reason", "Too hard"}}).status == 303);
     const auto order_id = base::parse_uuid(purchase.substr(purchase.rfind('/') + 1)).value();
-    const auto refunds = [&](std::int64_t parts) {
+    const auto refund_and_count_requests = [&](std::int64_t parts) {
         std::size_t waiting = 0;
         shop.transact([&](db::transaction& tx) {
-            issue_refund(tx, shop.clara, {order_id, {parts, currency::rub}, false, "by the form"});
+            issue_refund(
+                tx, shop.clara, {order_id, {parts, currency::rub}, /*revokes_access=*/false, "by the form"});
             waiting = pending_refund_requests(tx, shop.seller).size();
         });
         return waiting;
     };
-    const auto grants = [&] {
+    const auto approve_stale_request = [&] {
         shop.transact([&](db::transaction& tx) {
             approve_refund(tx, shop.clara, order_id, {75000, currency::rub}, "stale tab");
         });
     };
-    CHECK(refunds(25000) == 1);
-    CHECK_THROWS_WITH(grants(), Catch::Contains("amount has changed"));
-    CHECK(refunds(50000) == 0);
-    grants();
+    CHECK(refund_and_count_requests(25000) == 1);
+    CHECK_THROWS_WITH(approve_stale_request(), Catch::Contains("amount has changed"));
+    CHECK(refund_and_count_requests(50000) == 0);
+    approve_stale_request();
     CHECK(shop.query_value("select sum(amount) from billing.refunds") == "75000");
     CHECK(!page_contains(shop.get_page(purchase), "You have requested a refund."));
 }
@@ -520,7 +523,7 @@ TEST_CASE(
 {
     storefront_fixture shop;
     shop.enable_stripe();
-    // She reads English.
+    // Anna reads English, so the price in dollars is preselected.
     CHECK(shop.form_field_value(shop.get_page("/shop?course=5"), "payment_method").ends_with(" USD 2000"));
     const auto location = shop.submit_checkout(
         shop.get_page("/shop/" + base::to_string(shop.product) + "?payment_method=yookassa%20RUB%20150000"));
@@ -532,17 +535,17 @@ TEST_CASE(
              "value=\"transfer\"", "value=\"stripe USD 2000\"", "value=\"crypto_pay USDT 20000000\""})
         CHECK(page_contains(page, text));
 
-    const auto pays = [&](const std::string& method) {
+    const auto choose_method = [&](const std::string& method) {
         return shop.gateway.post(shop.anna, purchase + "/pay", {{"payment_method", method}})
             .headers.get("Location")
             .value_or("");
     };
-    pays("transfer");
+    choose_method("transfer");
     // Back to the first choice.
-    CHECK(page_contains(shop.get_page(pays("yookassa")), "url=https://pay.test/" + card));
-    CHECK(pays("stripe USD 1") == purchase); // not a price of ours
-    const auto in_dollars = pays("stripe USD 2000");
-    CHECK(pays("stripe USD 2000") == in_dollars); // a double click
+    CHECK(page_contains(shop.get_page(choose_method("yookassa")), "url=https://pay.test/" + card));
+    CHECK(choose_method("stripe USD 1") == purchase); // not a price of ours
+    const auto in_dollars = choose_method("stripe USD 2000");
+    CHECK(choose_method("stripe USD 2000") == in_dollars); // a double click
     CHECK(page_contains(shop.get_page(in_dollars), "url=https://checkout.test/cs_0"));
     CHECK(shop.query_value(
               "select string_agg(currency || ' ' || state, ', ' order by number) from billing.orders") ==
@@ -624,12 +627,12 @@ TEST_CASE("a subscription is sold as one wherever its price is shown, and the ch
 
     const auto chosen = path + "?payment_method=yookassa%20RUB%20150000&plan=";
     const auto asks_consent = Catch::Contains("name=\"renews\" required");
-    const auto goes_on = Catch::Contains("data-may-go-on");
-    CHECK_THAT(shop.get_page(chosen + "subscription"), asks_consent && !goes_on);
-    CHECK_THAT(shop.get_page(chosen + "once"), !asks_consent && goes_on);
+    const auto continues_by_itself = Catch::Contains("data-may-go-on");
+    CHECK_THAT(shop.get_page(chosen + "subscription"), asks_consent && !continues_by_itself);
+    CHECK_THAT(shop.get_page(chosen + "once"), !asks_consent && continues_by_itself);
 
     shop.sql("update billing.provider_accounts set renewal = 'off'");
-    CHECK_THAT(shop.get_page(chosen + "subscription"), !asks_consent && !goes_on);
+    CHECK_THAT(shop.get_page(chosen + "subscription"), !asks_consent && !continues_by_itself);
     for (const auto& page_path : pages)
         CHECK_THAT(shop.gateway.get(guest, page_path).text, !Catch::Contains("₽ a month"));
 }
@@ -704,7 +707,8 @@ TEST_CASE("later receipts follow the account, unless the buyer entered another a
           (change == "separate" ? "accountant@example.org" : "new@example.org"));
 
     shop.transact([&](db::transaction& tx) {
-        return issue_refund(tx, shop.clara, {first, {150000, currency::rub}, false, "asked"});
+        return issue_refund(
+            tx, shop.clara, {first, {150000, currency::rub}, /*revokes_access=*/false, "asked"});
     });
     shop.run_worker_until([&] { return !shop.fake_api.refunds.empty(); });
     // Without a receipt of ours, YooKassa uses the payment's address.

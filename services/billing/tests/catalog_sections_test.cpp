@@ -10,6 +10,7 @@ TEST_CASE("the catalog groups courses, events and channels, and always leads to 
     const texts::catalogue translations;
     texts::user_locale english;
     english.language = "en";
+    // Returns "<section>:<number of products> " for each section, followed by the paths of the section links.
     const auto catalog_of = [&](std::initializer_list<const char*> paths) {
         auto cards = nlohmann::json::array();
         for (const auto* path : paths)

@@ -139,6 +139,7 @@ private:
             return {{"type", "error"}, {"code", "invalid_credentials"}, {"status", 401}};
         return shop;
     }
+    // Payments and refunds keep the receipt of their request in "receipt_was", which the real API does not have.
     json create_payment(http::request& request)
     {
         return run_idempotent(request, [this](const json& payload) {

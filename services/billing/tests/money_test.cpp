@@ -12,6 +12,7 @@ using namespace coursegate::billing;
 
 TEST_CASE("a plain decimal is read, and never rounded")
 {
+    // The amount in minor units; -1 if the text is rejected.
     const auto parts = [](std::string_view text, currency in_currency = currency::rub) {
         const auto m = parse_money(text, in_currency);
         return m ? m->parts : -1;
@@ -82,7 +83,7 @@ TEST_CASE("each ledger transaction sums to zero")
     }
 }
 
-TEST_CASE("receipt lines add up, and a source tag is normalized")
+TEST_CASE("receipt lines add up to the total and the quantity")
 {
     for (const std::int64_t total : {1, 7, 100, 297'500, 299'999})
         for (int quantity = 1; quantity <= max_order_quantity; ++quantity) {

@@ -36,9 +36,9 @@ struct seat_shop : tests::shop_fixture
     placed_order order_seats(
         const base::uuid& buyer, int quantity, const std::string& code = "", const char* product = "seat")
     {
-        auto w = make_order_input(buyer, product, code);
-        w.quantity = quantity;
-        return try_place_order(w);
+        auto input = make_order_input(buyer, product, code);
+        input.quantity = quantity;
+        return try_place_order(input);
     }
     void return_seats(const order& order, int quantity, const std::string& slice = "hall")
     {
@@ -52,6 +52,7 @@ struct seat_shop : tests::shop_fixture
         transact(follow);
         second_instance.get();
     }
+    // "<state> <items returned> <amount refunded> <refund state, if any>"
     std::string sales_summary(const order& order)
     {
         return query_value(
@@ -103,7 +104,7 @@ TEST_CASE("each item is refunded once, and the prorated shares add up", "[unit_c
     CHECK(shop.query_value("select count(*) from billing.outbox where type like '%entitlement_changed%'") ==
           "2");
 
-    const refund_decision goodwill{three.order_id, {33, currency::rub}, false, "goodwill"};
+    const refund_decision goodwill{three.order_id, {33, currency::rub}, /*revokes_access=*/false, "goodwill"};
     shop.transact([&](db::transaction& tx) { issue_refund(tx, tests::staff_actor(), goodwill); });
     shop.return_seats(three, 2);
     shop.return_seats(three, 7);
@@ -114,7 +115,7 @@ TEST_CASE("each item is refunded once, and the prorated shares add up", "[unit_c
         return list_ledger_entries(
             tx, {.seller_id = three.seller_id, .account = "sales", .order_id = three.order_id}, {}, 10);
     });
-    std::string quantities; // the newest first
+    std::string quantities; // a character for each entry, the newest first; "-": it has no quantity
     for (const auto& entry : entries)
         quantities += entry.quantity ? std::to_string(*entry.quantity) : "-";
     CHECK(quantities == "11-13");
@@ -152,7 +153,8 @@ TEST_CASE("each item is refunded once, and the prorated shares add up", "[unit_c
     CHECK(shop.transact(check_ledger_balances) == 0);
 }
 
-TEST_CASE("limits of an order and of a person, codes, and a price of 0", "[unit_count]")
+TEST_CASE("quantities are limited per order and per person, also with promo codes and for free items",
+    "[unit_count]")
 {
     seat_shop shop;
     const auto anna = shop.add_buyer();

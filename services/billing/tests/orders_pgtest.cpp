@@ -26,12 +26,12 @@ using namespace coursegate::billing::tests;
 namespace {
 
 // The newest notification's heading.
-const std::string last_notification =
+const std::string last_heading_query =
     "select body::json->'data'->>'heading' from billing.outbox where type = 'notification_requested'"
     " order by id desc limit 1";
 const std::string lessons = "select string_agg(coalesce(lesson_id::text, 'all'), ' ' order by lesson_id)"
                             " from billing.v_entitlements";
-const std::string surpluses =
+const std::string refunds_query =
     "select string_agg(reason || ' ' || amount, ', ' order by decided_at) from billing.refunds";
 
 void expire_due_orders(shop_fixture& shop)
@@ -72,18 +72,18 @@ TEST_CASE("partial, excess, duplicate and late payments are all accounted for")
     const auto order = shop.place_order_or_throw(shop.add_buyer(), "course");
     shop.credit_test_payment(order.order_id, 40000, "a");
     CHECK(shop.transact([&](db::transaction& tx) { return amount_due(tx, order); }).parts == 60000);
-    CHECK(shop.query_value(last_notification) == "Partial payment received");
+    CHECK(shop.query_value(last_heading_query) == "Partial payment received");
     shop.credit_test_payment(order.order_id, 60100, "b");
     CHECK(shop.current_order_state(order) == order_state::paid);
-    CHECK(shop.query_value(surpluses) == "Overpayment 100");
+    CHECK(shop.query_value(refunds_query) == "Overpayment 100");
     shop.credit_test_payment(order.order_id, 500, "c");
-    CHECK(shop.query_value(surpluses) == "Overpayment 100, Duplicate payment 500");
+    CHECK(shop.query_value(refunds_query) == "Overpayment 100, Duplicate payment 500");
 
     const auto late = shop.place_order_or_throw(shop.add_buyer(), "course");
     const auto half = shop.place_order_or_throw(shop.add_buyer(), "course");
     shop.credit_test_payment(half.order_id, 700, "d");
     expire_due_orders(shop);
-    CHECK(shop.query_value(surpluses) ==
+    CHECK(shop.query_value(refunds_query) ==
           "Overpayment 100, Duplicate payment 500, Not paid in full by the deadline 700");
     CHECK(shop.current_order_state(late) == order_state::expired);
     shop.pay_in_full(late);
@@ -104,7 +104,7 @@ TEST_CASE("a late payment is refunded if the buyer owns the product by then or t
     const auto second = shop.place_order_or_throw(boris, "lesson", "LAST");
     shop.pay_in_full(first);
     CHECK(shop.current_order_state(first) == order_state::expired);
-    CHECK(shop.query_value(surpluses) == "The promo code reached its usage limit 5000");
+    CHECK(shop.query_value(refunds_query) == "The promo code reached its usage limit 5000");
     shop.pay_in_full(second);
     CHECK(shop.current_order_state(second) == order_state::paid);
 
@@ -116,9 +116,9 @@ TEST_CASE("a late payment is refunded if the buyer owns the product by then or t
     CHECK(shop.current_order_state(replacement) == order_state::expired); // nobody is asked for more
     shop.pay_in_full(replacement);
     CHECK(shop.current_order_state(replacement) == order_state::expired);
-    CHECK(shop.query_value(surpluses) ==
+    CHECK(shop.query_value(refunds_query) ==
           "The promo code reached its usage limit 5000, The buyer already owned the product 100000");
-    CHECK(shop.query_value(last_notification) == "Your refund of {amount} is on its way");
+    CHECK(shop.query_value(last_heading_query) == "Your refund of {amount} is on its way");
     CHECK(shop.transact(check_ledger_balances) == 0);
 }
 
@@ -147,18 +147,18 @@ TEST_CASE("new orders are rate limited per buyer")
 {
     shop_fixture shop;
     const auto anna = shop.add_buyer();
-    const auto refused = [&](int quantity) {
+    const auto count_refusals = [&](int quantity) {
         int count = 0;
         for (int i = 0; i < quantity; ++i)
             count += shop.try_place_order(shop.make_order_input(anna, "course")).refusal ==
                      order_error::too_many_orders;
         return count;
     };
-    CHECK(refused(12) == 0);
-    CHECK(refused(12) == 4);
+    CHECK(count_refusals(12) == 0);
+    CHECK(count_refusals(12) == 4);
     CHECK(!shop.try_place_order(shop.make_order_input(shop.add_buyer(), "course")).refusal);
     shop.advance_time("61 minutes");
-    CHECK(refused(1) == 0);
+    CHECK(count_refusals(1) == 0);
 }
 
 TEST_CASE("a monthly renewal starts at the end of the term, and the buyer is reminded once")
@@ -174,7 +174,7 @@ TEST_CASE("a monthly renewal starts at the end of the term, and the buyer is rem
     shop.advance_time(shop.query_value("select ends_at - now() - interval '2 days' from billing.orders"));
     CHECK(remind() == 1);
     CHECK(remind() == 0);
-    CHECK(shop.query_value(last_notification) == "Your access to “{title}” expires soon");
+    CHECK(shop.query_value(last_heading_query) == "Your access to “{title}” expires soon");
     shop.sql("insert into accounts.course_closures select id, 5 from accounts.users;"
              "update billing.orders set is_expiry_reminder_sent = false; delete from billing.outbox");
     remind();
@@ -232,7 +232,7 @@ TEST_CASE("an order keeps its unlock mode, whatever changes afterwards")
     CHECK(shop.reload_order(late).unlock_mode == unlock_mode::on_progress);
     CHECK(follows_unlock_rules(late) == "true");
     CHECK(has_to_enrol(late));
-    // More than she has.
+    // A lesson that unlocks immediately adds to her course, which unlocks on progress.
     CHECK(shop.place_order_or_throw(anna, "lesson").unlock_mode == unlock_mode::immediate);
 }
 
@@ -279,10 +279,11 @@ TEST_CASE("a refund revokes access immediately, whenever the money arrives")
     shop_fixture shop;
     const auto order = shop.place_order_or_throw(shop.add_buyer(), "course", "TEN");
     shop.pay_in_full(order);
-    const refund_decision half{order.order_id, {45000, currency::rub}, false, "unhappy"};
+    const refund_decision half{order.order_id, {45000, currency::rub}, /*revokes_access=*/false, "unhappy"};
     shop.transact([&](db::transaction& tx) { return issue_refund(tx, staff_actor(), half).size(); });
     CHECK(shop.query_value(lessons) == "all");
-    const refund_decision rest{order.order_id, {45000, currency::rub}, true, "still unhappy"};
+    const refund_decision rest{
+        order.order_id, {45000, currency::rub}, /*revokes_access=*/true, "still unhappy"};
     shop.transact([&](db::transaction& tx) { return issue_refund(tx, staff_actor(), rest).size(); });
     CHECK(shop.query_value(lessons) == "(none)");
     CHECK(shop.current_order_state(order) == order_state::refunded);
@@ -295,8 +296,9 @@ TEST_CASE("a promo code stays used for a year after its buyer's erasure")
     shop_fixture shop;
     shop.add_promo_code("ONCE", "50, null, null", "10", 1);
     const auto first = shop.add_buyer(), second = shop.add_buyer();
-    const auto change = [&](const base::uuid& who, const std::string& to) {
-        shop.sql("update accounts.users set " + to + " where id = '" + shop_fixture::uuid_text(who) + "'");
+    const auto change = [&](const base::uuid& user_id, const std::string& to) {
+        shop.sql(
+            "update accounts.users set " + to + " where id = '" + shop_fixture::uuid_text(user_id) + "'");
     };
     const auto is_refused = [&] {
         return shop.try_place_order(shop.make_order_input(second, "lesson", "ONCE")).refusal.has_value();
@@ -331,16 +333,16 @@ TEST_CASE("deleting an account anonymizes its orders, and merging accounts moves
 
     shop.pay_in_full(shop.place_order_or_throw(other, "module"));
     const auto open = shop.place_order_or_throw(other, "course");
-    const auto leave = [&] {
+    const auto deliver_account_event = [&] {
         shop.transact([&](db::transaction& tx) { runtime::apply_hooks(tx, hooks, other); });
     };
     shop.transact([&](db::transaction& tx) { record_promo_attempt(tx, other); });
     const std::string attempt_count = "select count(*) from billing.promo_code_attempts";
-    leave(); // another email, or so
+    deliver_account_event(); // the account has only changed, so nothing is erased
     CHECK(shop.reload_order(order).user_id == other);
     CHECK(shop.query_value(attempt_count) == "1");
     shop.sql("update accounts.users set deleted_at = now()");
-    leave();
+    deliver_account_event();
     CHECK(shop.query_value(attempt_count) == "0");
     shop.transact([](db::transaction& tx) {
         sync_module_entitlements(tx, 5);
@@ -420,7 +422,7 @@ std::map<std::optional<order_error>, int> place_orders_concurrently(
             };
             buyers.spawn("buyer", buy);
         }
-        co_await buyers.close(false);
+        co_await buyers.close(/*cancel=*/false);
         co_await first_pool.stop();
         co_await second_pool.stop();
     });
@@ -428,7 +430,8 @@ std::map<std::optional<order_error>, int> place_orders_concurrently(
     return outcomes;
 }
 
-const std::string uses_taken_and_held =
+// "<uses counted by the promo codes> <orders that hold a use>", which must be equal.
+const std::string code_uses_query =
     "select sum(redemption_count) || ' ' || (select count(*) from billing.orders where reserves_promo_code) from billing.promo_codes";
 
 } // namespace
@@ -442,7 +445,7 @@ TEST_CASE("64 concurrent orders for the last 10 uses of a code use exactly 10")
     auto outcomes = place_orders_concurrently(shop, inputs);
     CHECK(outcomes[std::nullopt] == 10);
     CHECK(outcomes[order_error::code_sold_out] == 54);
-    CHECK(shop.query_value(uses_taken_and_held) == "10 10");
+    CHECK(shop.query_value(code_uses_query) == "10 10");
 }
 
 TEST_CASE("unpaid orders do not keep a code sold out, and its limit holds")
@@ -464,12 +467,12 @@ TEST_CASE("unpaid orders do not keep a code sold out, and its limit holds")
     CHECK(shop.try_place_order(shop.make_order_input(hoarder, "course", "LAST")).refusal ==
           order_error::code_sold_out);
     shop.pay_in_full(renewed);
-    CHECK(shop.query_value(surpluses) == "The promo code reached its usage limit 5000");
+    CHECK(shop.query_value(refunds_query) == "The promo code reached its usage limit 5000");
     shop.pay_in_full(annas);
     CHECK(shop.current_order_state(annas) == order_state::paid);
     CHECK(shop.try_place_order(shop.make_order_input(shop.add_buyer(), "lesson", "LAST")).refusal ==
           order_error::code_sold_out);
-    CHECK(shop.query_value(uses_taken_and_held) == "1 1");
+    CHECK(shop.query_value(code_uses_query) == "1 1");
 }
 
 TEST_CASE("a buyer who presses the button 30 times at once in two tabs has one open order")
@@ -485,7 +488,7 @@ TEST_CASE("a buyer who presses the button 30 times at once in two tabs has one o
     CHECK(shop.query_value("select string_agg(state, ' ' order by state) from billing.orders") ==
           "expired open");
     const auto uses = shop.query_value("select count(code_id) from billing.orders where state = 'open'");
-    CHECK(shop.query_value(uses_taken_and_held) == uses + " " + uses);
+    CHECK(shop.query_value(code_uses_query) == uses + " " + uses);
 }
 
 TEST_CASE("concurrent orders of one buyer do not exceed the hourly limit")
@@ -511,7 +514,7 @@ TEST_CASE("buyers who swap their codes concurrently do not deadlock")
         inputs.push_back(shop.make_order_input(buyer, "course", i % 2 == 0 ? "TWO" : "ONE"));
     }
     CHECK(place_orders_concurrently(shop, inputs)[std::nullopt] == 30);
-    CHECK(shop.query_value(uses_taken_and_held) == "30 30");
+    CHECK(shop.query_value(code_uses_query) == "30 30");
 }
 
 TEST_CASE("another daemon's item can be bought repeatedly, with consecutive terms")

@@ -69,11 +69,11 @@ public:
     ~payments_fixture()
     {
         testkit::run(loop, [this] { return pool.transact(check_ledger_balances); });
-        // Whatever has happened.
+        // The ledger must balance, whatever the test has done.
         CHECK(query_value("select string_agg(description, '; ') from billing.ledger_errors") == "(none)");
         testkit::run(loop, [this]() -> async::task<void> {
             co_await server.stop();
-            co_await money.stop();
+            co_await shared_worker.stop();
             co_await pool.stop();
         });
     }
@@ -85,8 +85,8 @@ public:
         input.provider = provider;
         input.settings = std::move(settings);
         input.secret = base::secret(secret);
-        testkit::run(
-            loop, [&]() -> async::task<void> { co_await money.verify_and_save_account(clara, input); });
+        testkit::run(loop,
+            [&]() -> async::task<void> { co_await shared_worker.verify_and_save_account(clara, input); });
     }
 
     // The product also costs $20, at Stripe.
@@ -99,8 +99,8 @@ public:
         input.settings["receipts"] = "nobody";
         input.secret = base::secret(fake_stripe::key);
         input.webhook_secret = base::secret(fake_stripe::signing_secret);
-        testkit::run(
-            loop, [&]() -> async::task<void> { co_await money.verify_and_save_account(clara, input); });
+        testkit::run(loop,
+            [&]() -> async::task<void> { co_await shared_worker.verify_and_save_account(clara, input); });
     }
 
     template <class F>
@@ -131,8 +131,8 @@ public:
     }
     void poll_payment_once(const payment& payment)
     {
-        testkit::run(
-            loop, [&]() -> async::task<void> { co_await money.poll_payment_now(payment.payment_id); });
+        testkit::run(loop,
+            [&]() -> async::task<void> { co_await shared_worker.poll_payment_now(payment.payment_id); });
     }
     // Creates a payment and calls the provider; returns the provider's id.
     std::string begin_payment(const base::uuid& order_id, provider_kind method)
@@ -171,7 +171,7 @@ public:
                 "select count(*) from billing.provider_accounts where next_reconciliation_at > now() + interval '1 hour'") ==
             "0");
     }
-    // With its loops running.
+    // Runs a second worker, with its loops, until `is_done` returns true.
     void run_worker_until(const std::function<bool()>& is_done)
     {
         testkit::run(
@@ -215,9 +215,10 @@ public:
     db::pool pool{loop.get_executor(), settings_as("billing")};
     base::keyring keys{base::secret(base::to_base64(std::string(32, 'k')))};
     http::client web{loop.get_executor()};
-    payment_worker money{loop.get_executor(), pool, keys, make_providers(), "https://site.test"};
+    // The pages call this worker. Its loops run only if a test starts them.
+    payment_worker shared_worker{loop.get_executor(), pool, keys, make_providers(), "https://site.test"};
     site::pages pages;
-    context shared{pool, keys, pages, money, "https://site.test"};
+    context shared{pool, keys, pages, shared_worker, "https://site.test"};
     testkit::fake_gateway gateway{loop};
     site::inner_server server{
         loop.get_executor(), webhook_slice(), gateway.settings(), pages, provider_webhook_routes(shared)};

@@ -117,7 +117,7 @@ TEST_CASE("Stripe: a call that always returns 500 creates one session and one re
     CHECK(shop.query_value("select count(*) from billing.discrepancies") == "0");
 
     shop.stripe_api.broken_calls = 1;
-    const refund_decision decision{id, {500, currency::usd}, false, "late"};
+    const refund_decision decision{id, {500, currency::usd}, /*revokes_access=*/false, "late"};
     shop.transact([&](db::transaction& tx) { return issue_refund(tx, shop.clara, decision); });
     shop.poll_payments();
     shop.reconcile_payments(); // lists the refund while we don't know its id
@@ -131,9 +131,9 @@ TEST_CASE("a webhook whose id the database can't store is rejected", "[payments]
 {
     payments_fixture shop;
     const auto object = shop.begin_payment(shop.add_order(), provider_kind::yookassa);
-    auto n = shop.fake_api.webhook_for(object);
-    n.body.insert(n.body.find("\"id\":\"" + object) + 6, "\\u0000");
-    CHECK(shop.post_webhook(provider_kind::yookassa, n) == 403);
+    auto webhook = shop.fake_api.webhook_for(object);
+    webhook.body.insert(webhook.body.find("\"id\":\"" + object) + 6, "\\u0000");
+    CHECK(shop.post_webhook(provider_kind::yookassa, webhook) == 403);
 }
 
 TEST_CASE("web-gateway can check whether a webhook URL is ours", "[payments]")
@@ -313,15 +313,15 @@ TEST_CASE("a refund made in the provider's dashboard is recorded once", "[paymen
 TEST_CASE("a key that can't be decrypted does not block other payments", "[payments]")
 {
     payments_fixture shop;
-    const auto shut = shop.add_order(currency::usdt);
-    shop.begin_payment(shut, provider_kind::crypto_pay);
+    const auto undecryptable_order = shop.add_order(currency::usdt);
+    shop.begin_payment(undecryptable_order, provider_kind::crypto_pay);
     const auto id = shop.add_order();
     shop.fake_api.simulate_payment(shop.begin_payment(id, provider_kind::yookassa));
     shop.sql(
         "update billing.provider_accounts set secret_ciphertext = '\\x0102' where provider = 'crypto_pay'");
     shop.poll_payments();
     CHECK(shop.query_order_state(id) == "paid");
-    CHECK(shop.query_order_state(shut) == "open");
+    CHECK(shop.query_order_state(undecryptable_order) == "open");
 }
 
 TEST_CASE("a working key resumes the payments and refunds that waited for it", "[payments]")
@@ -343,7 +343,7 @@ TEST_CASE("a working key resumes the payments and refunds that waited for it", "
     lose_and_replace_key("payments");
     shop.run_worker_until([&] { return shop.query_order_state(id) == "paid"; });
 
-    const refund_decision decision{id, {500, currency::rub}, false, "late"};
+    const refund_decision decision{id, {500, currency::rub}, /*revokes_access=*/false, "late"};
     shop.transact([&](db::transaction& tx) { return issue_refund(tx, shop.clara, decision); });
     lose_and_replace_key("refunds");
     shop.run_worker_until(
@@ -425,7 +425,7 @@ TEST_CASE("an account that fails verification is not saved, and the error names 
     CHECK(field_of({{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", ""}}, "live_key") == "vat_code");
     CHECK(field_of({{"shop_id", "100500"}, {"tax_system", "self_employed"}, {"vat_code", "4"}}, "") ==
           "vat_code");
-    // The key stays.
+    // An empty secret keeps the stored key.
     CHECK(field_of({{"shop_id", "100500"}, {"tax_system", "3"}, {"vat_code", "1"}}, "") == "none");
     const auto accounts =
         shop.transact([&](db::transaction& tx) { return list_provider_accounts(tx, shop.seller); });
@@ -436,13 +436,13 @@ TEST_CASE("a provider's key is re-encrypted with a new SECRET_KEY", "[payments]"
 {
     payments_fixture shop;
     const auto old = base::to_base64(std::string(32, 'k')), fresh = base::to_base64(std::string(32, 'n'));
-    const base::keyring both{base::secret(fresh + "," + old)}, one{base::secret(fresh)};
+    const base::keyring both{base::secret(fresh + "," + old)}, only_fresh{base::secret(fresh)};
     testkit::run(
         shop.loop, [&] { return slices::reencrypt_columns(shop.pool, slices::find("billing"), both); });
     account_input input;
     input.seller_id = shop.seller;
     input.provider = provider_kind::yookassa;
-    CHECK(shop.transact([&](db::transaction& tx) { return build_candidate_account(tx, one, input); })
+    CHECK(shop.transact([&](db::transaction& tx) { return build_candidate_account(tx, only_fresh, input); })
               .secret.expose() == "live_key");
 }
 

@@ -44,17 +44,18 @@ struct hall_with_aliases : shop_fixture
     }
     void give_eve_many_mailboxes() { sql("update accounts.users set email = replace(email, '+', '')"); }
 
-    bool orders(const base::uuid& who, int seats, const std::string& network = "school")
+    // Returns whether the order was accepted. `network` stands for the buyer's IP network.
+    bool try_order(const base::uuid& user_id, int seats, const std::string& network = "school")
     {
-        auto input = make_order_input(who, "seat");
+        auto input = make_order_input(user_id, "seat");
         input.quantity = seats;
         input.network = network;
         return !try_place_order(input).refusal;
     }
-    bool joins(const base::uuid& who, int seats, const std::string& network = "school")
+    bool try_join_waitlist(const base::uuid& user_id, int seats, const std::string& network = "school")
     {
         try {
-            const waitlist_input w{products.at("seat"), who, seats, currency::rub, "", network};
+            const waitlist_input w{products.at("seat"), user_id, seats, currency::rub, "", network};
             transact([&](db::transaction& tx) { join_waitlist(tx, w); });
             return true;
         }
@@ -73,10 +74,10 @@ struct hall_with_aliases : shop_fixture
         while (transact(process_waitlists)) {
         }
     }
-    std::optional<order> reservation_of(const base::uuid& who)
+    std::optional<order> reservation_of(const base::uuid& user_id)
     {
         return transact(
-            [&](db::transaction& tx) { return find_seat_reservation(tx, products.at("seat"), who); });
+            [&](db::transaction& tx) { return find_seat_reservation(tx, products.at("seat"), user_id); });
     }
     auto count_aliases(const std::function<bool(const base::uuid&)>& succeeds)
     {
@@ -90,23 +91,25 @@ TEST_CASE_METHOD(hall_with_aliases, "twenty aliases share each limit on orders a
 {
     const auto buying = [&](const char* product, const char* code) {
         return count_aliases(
-            [&](auto who) { return !try_place_order(make_order_input(who, product, code)).refusal; });
+            [&](auto user_id) { return !try_place_order(make_order_input(user_id, product, code)).refusal; });
     };
     CHECK(buying("lesson", "FREE") == 1);
     CHECK(buying("module", "LESS") == 3);
     CHECK(buying("course", "") == 17); // 20 unpaid orders an hour
-    CHECK(count_aliases([&](auto who) {
-        return transact([&](db::transaction& tx) { return record_promo_attempt(tx, who); });
+    CHECK(count_aliases([&](auto user_id) {
+        return transact([&](db::transaction& tx) { return record_promo_attempt(tx, user_id); });
     }) == 10);
     pass_minutes(61);
-    CHECK(count_aliases([&](auto who) { return orders(who, 5); }) == 2); // half of the seats
+    CHECK(count_aliases([&](auto user_id) { return try_order(user_id, 5); }) == 2); // half of the seats
     pass_minutes(25 * 60);
     CHECK(transact([](db::transaction& tx) { return purge_order_networks(tx, 100); }) == 2);
     set_seats(0);
-    CHECK(count_aliases([&](auto who) { return joins(who, 1); }) == 1);
+    CHECK(count_aliases([&](auto user_id) { return try_join_waitlist(user_id, 1); }) == 1);
 }
 
-TEST_CASE_METHOD(hall_with_aliases, "a mailbox gets one free seat, and a class gets all", "[aliases]")
+TEST_CASE_METHOD(hall_with_aliases,
+    "aliases of one mailbox get one free seat, and separate mailboxes on one network get one each",
+    "[aliases]")
 {
     sql("update billing.prices set amount = 0");
     std::vector<std::future<bool>> racing;
@@ -118,9 +121,9 @@ TEST_CASE_METHOD(hall_with_aliases, "a mailbox gets one free seat, and a class g
             }));
     CHECK(std::ranges::count_if(racing, [](auto& result) { return result.get(); }) == 1);
     sql("update accounts.users set email = 'moved@example.org' where id in (select user_id from billing.orders)");
-    CHECK(count_aliases([&](auto who) { return orders(who, 1); }) == 0);
+    CHECK(count_aliases([&](auto user_id) { return try_order(user_id, 1); }) == 0);
     give_eve_many_mailboxes();
-    CHECK(count_aliases([&](auto who) { return orders(who, 1); }) == 19);
+    CHECK(count_aliases([&](auto user_id) { return try_order(user_id, 1); }) == 19);
 }
 
 TEST_CASE_METHOD(
@@ -133,15 +136,16 @@ TEST_CASE_METHOD(
     std::size_t turn = 0;
     const auto hoard = [&] {
         for (int i = 0; i < 4; ++i)
-            if (const auto who = eve[turn++ % eve.size()]; !reservation_of(who) && !orders(who, 10))
-                joins(who, 10);
+            if (const auto user_id = eve[turn++ % eve.size()];
+                !reservation_of(user_id) && !try_order(user_id, 10))
+                try_join_waitlist(user_id, 10);
     };
     for (int hour = 8; hour < 22; ++hour) {
         CAPTURE(has_many_mailboxes, hour);
         hoard();
         const auto buyer = add_buyer();
         const auto* network = has_many_mailboxes ? "home" : "school";
-        REQUIRE((orders(buyer, 1, network) || joins(buyer, 1, network)));
+        REQUIRE((try_order(buyer, 1, network) || try_join_waitlist(buyer, 1, network)));
         bool has_seat = false;
         for (int minute = 0; minute <= 60; minute += 20) {
             if (const auto reserved = reservation_of(buyer)) {
@@ -162,7 +166,7 @@ TEST_CASE_METHOD(hall_with_aliases, "offers of an hour hold half of the seats at
 {
     give_eve_many_mailboxes();
     set_seats(0);
-    REQUIRE(count_aliases([&](auto who) { return joins(who, 10); }) == 20);
+    REQUIRE(count_aliases([&](auto user_id) { return try_join_waitlist(user_id, 10); }) == 20);
     set_seats(40);
     pass_minutes(0);
     CHECK(

@@ -36,25 +36,25 @@ TEST_CASE("Crypto Pay's signature is verified against the raw body")
 TEST_CASE("Stripe's signature covers the timestamp and the body, and is valid for five minutes")
 {
     const std::string body = R"({"id":"evt_1","object":"event","type":"checkout.session.completed"})";
-    // By npm's stripe.
+    // Computed with Stripe's own library for Node.js.
     const std::string valid_signature = "670e223f19f12fb09ef0441261722546140dc296175e11939853a461c6642659";
-    const auto holds = [&](const std::string& header, const std::string& text, int age = 0,
-                           const char* secret = "whsec_test") {
+    const auto is_accepted = [&](const std::string& header, const std::string& text, int age = 0,
+                                 const char* secret = "whsec_test") {
         return is_signed_by_stripe(
             header, text, base::secret(secret), base::time_point(std::chrono::seconds(1'700'000'000 + age)));
     };
     const auto header = "t=1700000000,v1=" + valid_signature;
-    CHECK(holds(header, body, 300));
-    CHECK(holds("t=1700000000,v1=00,v1=" + valid_signature + ",v0=00", body));
-    CHECK_FALSE(holds(header, body, 301));
-    CHECK_FALSE(holds(header, body + " "));
-    CHECK_FALSE(holds(header, body, 0, "whsec_other"));
+    CHECK(is_accepted(header, body, 300));
+    CHECK(is_accepted("t=1700000000,v1=00,v1=" + valid_signature + ",v0=00", body));
+    CHECK_FALSE(is_accepted(header, body, 301));
+    CHECK_FALSE(is_accepted(header, body + " "));
+    CHECK_FALSE(is_accepted(header, body, 0, "whsec_other"));
     for (const auto& other : {"t=1700000001,v1=" + valid_signature, "t=1700000000,v0=" + valid_signature,
              "v1=" + valid_signature, std::string(",")})
-        CHECK_FALSE(holds(other, body));
+        CHECK_FALSE(is_accepted(other, body));
     // Anybody can sign with no secret.
-    CHECK_FALSE(
-        holds("t=1700000000,v1=" + base::to_hex(base::hmac_sha256("", "1700000000." + body)), body, 0, ""));
+    CHECK_FALSE(is_accepted(
+        "t=1700000000,v1=" + base::to_hex(base::hmac_sha256("", "1700000000." + body)), body, 0, ""));
 }
 
 TEST_CASE("a payment method accepts its minimum and maximum, and nothing beyond")
@@ -70,7 +70,7 @@ TEST_CASE("a payment method accepts its minimum and maximum, and nothing beyond"
 TEST_CASE("the poll interval stays under a minute while a buyer may pay")
 {
     using namespace std::chrono_literals;
-    CHECK(next_poll_delay(1, true) == 2s);
-    CHECK(next_poll_delay(1000, true) <= 60s);
-    CHECK(next_poll_delay(1000, false) == 1h);
+    CHECK(next_poll_delay(1, /*is_buyer_waiting=*/true) == 2s);
+    CHECK(next_poll_delay(1000, /*is_buyer_waiting=*/true) <= 60s);
+    CHECK(next_poll_delay(1000, /*is_buyer_waiting=*/false) == 1h);
 }

@@ -35,6 +35,7 @@ public:
             buyers_.push_back(shop_.add_buyer());
     }
 
+    // An action's number of cases is its weight.
     void run_random_action()
     {
         switch (random_below(20)) {
@@ -75,7 +76,7 @@ public:
         shop_.transact(check_ledger_balances);
         CHECK(
             shop_.query_value("select string_agg(description, '; ') from billing.ledger_errors") == "(none)");
-        // By what the test itself has paid in and got back.
+        // The provider's balance equals the test's own count of payments, refunds and lost disputes.
         CHECK(query_number("select sum(amount) from billing.ledger where account = 'provider'") ==
               arrived_ - returned_ - lost_);
         CHECK(query_number("select sum(amount) from billing.ledger") == 0);
@@ -125,7 +126,7 @@ public:
         }
     }
 
-    // A new buyer orders, and four things happen, to this order or to others.
+    // Replaces one buyer, places an order, and then runs four random actions on the recent orders.
     void run_random_order_history()
     {
         buyers_[random_below(buyers_.size())] = shop_.add_buyer();
@@ -158,7 +159,7 @@ public:
     int sold_out = 0; // rejections
 
 private:
-    // By the orders' own rows, without billing's functions.
+    // Recounts the taken seats from the orders, without billing's functions.
     void check_seat_counts()
     {
         shop_.transact(check_ledger_balances);

@@ -28,7 +28,7 @@ TEST_CASE("a purchase can renew only where its provider can repeat the price")
 {
     const money price{1500'00, currency::rub}, stars{10'000, currency::stars};
     CHECK(can_renew(provider_kind::yookassa, term::year, price, {1'00, currency::rub}));
-    // No payment saves a card.
+    // A first price of 0 has no payment that would save the card.
     CHECK_FALSE(can_renew(provider_kind::yookassa, term::month, price, {0, currency::rub}));
     CHECK_FALSE(can_renew(provider_kind::yookassa, term::month, {800'000'00, currency::rub}, price));
     CHECK_FALSE(can_renew(provider_kind::yookassa, term::days, price, price));
@@ -75,16 +75,17 @@ TEST_CASE("a period is usable as soon as any of its parts is")
 TEST_CASE("only archiving ends a subscription whose period is unusable")
 {
     using enum hold_reason;
-    const auto why = GENERATE(covered, blocked, unavailable, course_ending, archived);
+    const auto cause = GENERATE(covered, blocked, unavailable, course_ending, archived);
     auto state = subscription_at(-72h);
     state.is_charged_by_provider = GENERATE(false, true);
-    state.period.hold = why;
+    state.period.hold = cause;
     CHECK(decide_renewal(state).action == renewal_action::hold); // instead of the reminder
     CHECK_FALSE(is_charge_still_due(state));
-    state.hold = why;
+    state.hold = cause;
     state.now += 9000h;
     state.access_until += 9000h;
-    CHECK(decide_renewal(state).action == (why == archived ? renewal_action::cancel : renewal_action::wait));
+    CHECK(
+        decide_renewal(state).action == (cause == archived ? renewal_action::cancel : renewal_action::wait));
 }
 
 TEST_CASE("Stars are refunded for other access only if it lasts about the whole period")

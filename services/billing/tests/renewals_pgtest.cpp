@@ -44,16 +44,17 @@ struct subscriber_fixture : shop_fixture
         return order.order_id;
     }
     // Lets the time pass, and returns the reason of the subscription's end or hold, or else its state.
-    std::string after(const std::string& interval)
+    std::string state_after(const std::string& interval)
     {
         advance_time(interval);
         transact([&](db::transaction& tx) { advance_subscription(tx, id); });
         return column("coalesce(cancel_reason, hold_reason, state)");
     }
+    // Advances to the reminder and then to the renewal, and returns the same as state_after().
     std::string at_renewal()
     {
-        after(column("renews_at - now() - interval '2 days'"));
-        return after("2 days");
+        state_after(column("renews_at - now() - interval '2 days'"));
+        return state_after("2 days");
     }
     std::string column(const std::string& expression)
     {
@@ -121,11 +122,11 @@ TEST_CASE("an unusable period is postponed until a day after its cause is gone")
     CHECK(shop.query_number("select count(*) from billing.v_today where kind = 'blocked_subscribers'") ==
           (reason == "blocked" ? 1 : 0));
     CHECK(shop.at_renewal() == reason);
-    CHECK(shop.after("50 days") == reason);
+    CHECK(shop.state_after("50 days") == reason);
     shop.sql(undo);
-    CHECK(shop.after("1 hour") == "active");
+    CHECK(shop.state_after("1 hour") == "active");
     CHECK(shop.charges() == 0);
-    shop.after("1 day");
+    shop.state_after("1 day");
     CHECK(shop.charges() == 1);
     CHECK(shop.hours_until_new_cycle() == 1);
 }
@@ -135,7 +136,7 @@ TEST_CASE("a subscription that was bought with test keys ends under live keys")
     subscriber_fixture shop;
     shop.id = shop.subscribe("month");
     shop.sql("update billing.payments set is_test = true");
-    CHECK(shop.after("29 days") == "seller");
+    CHECK(shop.state_after("29 days") == "seller");
     CHECK(shop.charges() == 0);
 }
 
@@ -163,9 +164,9 @@ TEST_CASE("the larger of two subscriptions replaces the smaller, whichever came 
     shop.id = shop.subscribe(GENERATE(as<std::string>(), "monthly module", "month"));
     if (GENERATE(false, true))
         shop.sql("update billing.subscriptions set created_at = now() + (now() - created_at)");
-    CHECK(shop.after("1 hour") == "active");
+    CHECK(shop.state_after("1 hour") == "active");
     shop.id = smaller;
-    CHECK(shop.after("1 hour") == "replaced");
+    CHECK(shop.state_after("1 hour") == "replaced");
 }
 
 TEST_CASE("temporary access postpones the charge to its end, even after a decline")
@@ -175,15 +176,15 @@ TEST_CASE("temporary access postpones the charge to its end, even after a declin
     shop.at_renewal();
     shop.sql(
         "update billing.payments set state = 'cancelled', detail = 'card_expired' where charged_method_token = 'card'");
-    REQUIRE(shop.after("2 hours") == "past_due");
+    REQUIRE(shop.state_after("2 hours") == "past_due");
     const bool is_same = GENERATE(false, true);
     shop.pay_in_full(shop.place_order_or_throw(shop.buyer, is_same ? "monthly lesson" : "month"));
-    CHECK(shop.after("0") == (is_same ? "active" : "covered"));
+    CHECK(shop.state_after("0") == (is_same ? "active" : "covered"));
     shop.sql("update billing.payments set created_at = created_at - interval '20 days'");
-    shop.after(shop.query_value(
+    shop.state_after(shop.query_value(
         "select max(ends_at) - now() - interval '2 days' from billing.orders where state = 'paid'"));
     CHECK(shop.charges() == 1);
-    CHECK(shop.after("47 hours") == "active");
+    CHECK(shop.state_after("47 hours") == "active");
     CHECK(shop.charges() == 2);
     CHECK(
         shop.query_number(
@@ -202,7 +203,7 @@ TEST_CASE("a channel that comes with the buyer's course is not charged for")
     CHECK(shop.at_renewal() == "covered");
 }
 
-TEST_CASE("money by hand for an unusable period is refunded, and the subscription stays")
+TEST_CASE("a manual payment for an unusable period is refunded, and the subscription stays")
 {
     subscriber_fixture shop;
     shop.id = shop.subscribe("month");
@@ -213,22 +214,22 @@ TEST_CASE("money by hand for an unusable period is refunded, and the subscriptio
         base::parse_uuid(shop.column("billing.renewal_order_id(subscription_id, 2)")).value(), 30000,
         "by hand");
     CHECK(shop.query_number("select sum(amount) from billing.refunds") == 30000);
-    CHECK(shop.after("5 days") == "unavailable");
+    CHECK(shop.state_after("5 days") == "unavailable");
 }
 
-TEST_CASE("money by hand is refunded if other access has covered its period meanwhile")
+TEST_CASE("a manual payment is refunded if other access has covered its period meanwhile")
 {
     subscriber_fixture shop;
     shop.id = shop.subscribe("monthly lesson");
     shop.at_renewal();
     shop.sql("update billing.payments set state = 'cancelled' where charged_method_token = 'card'");
     shop.pay_in_full(shop.place_order_or_throw(shop.buyer, "month"));
-    REQUIRE(shop.after("2 hours") == "covered");
+    REQUIRE(shop.state_after("2 hours") == "covered");
     shop.credit_test_payment(
         base::parse_uuid(shop.column("billing.renewal_order_id(subscription_id, 2)")).value(), 5000,
         "by hand");
     CHECK(shop.query_number("select coalesce(sum(amount), 0) from billing.refunds") == 5000);
-    CHECK(shop.after("0") == "covered");
+    CHECK(shop.state_after("0") == "covered");
 }
 
 TEST_CASE("new contents end a hold that began after the period's order was opened")
@@ -240,10 +241,10 @@ TEST_CASE("new contents end a hold that began after the period's order was opene
     REQUIRE(shop.at_renewal() == "blocked");
     shop.sql("update billing.product_contents set lesson_id = null"
              " where product_id = (select product_id from billing.orders where period = 1)");
-    CHECK(shop.after("1 hour") == "active");
+    CHECK(shop.state_after("1 hour") == "active");
 }
 
-TEST_CASE("access includes the grace from the payment until the seller's counted cancellation")
+TEST_CASE("access includes the grace period until the seller cancels, which needs the count of subscribers")
 {
     subscriber_fixture shop;
     shop.id = shop.subscribe("month");
@@ -257,9 +258,9 @@ TEST_CASE("access includes the grace from the payment until the seller's counted
         });
     };
     CHECK_THROWS_AS(end_all(0), site::request_error);
-    CHECK(shop.after("0") == "active");
+    CHECK(shop.state_after("0") == "active");
     end_all(1);
-    CHECK(shop.after("0") == "seller");
+    CHECK(shop.state_after("0") == "seller");
     CHECK(shop.query_number(grace) == 0);
 }
 
@@ -296,7 +297,7 @@ TEST_CASE("a course without videos renews for the channel that comes with it")
     CHECK(shop.at_renewal() == "active");
 }
 
-TEST_CASE("a buyer cannot order what is all locked or banned")
+TEST_CASE("a buyer cannot order a product whose contents are all locked or banned for them")
 {
     subscriber_fixture shop;
     shop.sql(lock_first_lesson +
@@ -349,7 +350,7 @@ TEST_CASE("an offer knows the subscription that it replaces, and the days that r
         [&](db::transaction& tx) { CHECK(find_subscription(tx, yearly).value().paid_until == promised); });
 }
 
-TEST_CASE("a subscription has the present address of its account")
+TEST_CASE("a subscription has its account's current email address")
 {
     subscriber_fixture shop;
     shop.id = shop.subscribe("month");
@@ -363,12 +364,12 @@ TEST_CASE("the days for which an outage has interrupted access are not charged")
 {
     subscriber_fixture shop;
     shop.id = shop.subscribe("month");
-    shop.after(shop.column("renews_at - now() - interval '2 days'"));
+    shop.state_after(shop.column("renews_at - now() - interval '2 days'"));
     if (GENERATE(false, true)) {
-        shop.after("2 days");
+        shop.state_after("2 days");
         shop.sql("update billing.payments set state = 'cancelled' where charged_method_token = 'card'");
-        REQUIRE(shop.after("0") == "past_due");
+        REQUIRE(shop.state_after("0") == "past_due");
     }
-    shop.after("12 days");
+    shop.state_after("12 days");
     CHECK(shop.hours_until_new_cycle() == -24 * grace_days);
 }

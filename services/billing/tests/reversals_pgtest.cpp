@@ -44,7 +44,8 @@ struct reversals_fixture : tests::payments_fixture
 
     void refund_locally(const sale& sale, int halves)
     {
-        const refund_decision decision{sale.order_id, half_price_times(halves), false, "asked for"};
+        const refund_decision decision{
+            sale.order_id, half_price_times(halves), /*revokes_access=*/false, "asked for"};
         transact([&](db::transaction& tx) { return issue_refund(tx, clara, decision); });
     }
     // The provider's webhook of that refund.
@@ -94,7 +95,7 @@ TEST_CASE("an order that is fully refunded at the provider is closed, in however
     reversals_fixture shop(by);
     const auto whole = shop.complete_sale(), in_halves = shop.complete_sale(),
                here_first = shop.complete_sale(), there_first = shop.complete_sale();
-    const auto hear = [&](const std::vector<tests::fake_providers::webhook>& webhooks) {
+    const auto report_to_billing = [&](const std::vector<tests::fake_providers::webhook>& webhooks) {
         for (const auto& n : webhooks)
             for (int times = 0; is_delivered && times < 2; ++times)
                 CHECK(shop.post_webhook(by, n) == 200);
@@ -103,7 +104,7 @@ TEST_CASE("an order that is fully refunded at the provider is closed, in however
         shop.wait_for_pending_reversals();
     };
     shop.refund_locally(here_first, 1);
-    hear({shop.refund_at_provider(whole, 2), shop.refund_at_provider(in_halves, 1),
+    report_to_billing({shop.refund_at_provider(whole, 2), shop.refund_at_provider(in_halves, 1),
         shop.refund_at_provider(there_first, 1)});
     CHECK(shop.query_order_state(whole.order_id) == "refunded");
     for (const auto& s : {in_halves, here_first, there_first}) {
@@ -111,7 +112,7 @@ TEST_CASE("an order that is fully refunded at the provider is closed, in however
         CHECK(shop.refunded_amount(s) == std::to_string(shop.half_price_times(1).parts));
     }
 
-    hear({shop.refund_at_provider(in_halves, 1), shop.refund_at_provider(here_first, 1)});
+    report_to_billing({shop.refund_at_provider(in_halves, 1), shop.refund_at_provider(here_first, 1)});
     shop.refund_locally(there_first, 1);
     shop.reconcile_payments(); // finds nothing new
     for (const auto& s : {whole, in_halves, here_first, there_first})

@@ -25,12 +25,12 @@ public:
             " values (6, 'Course 6', 'admin', 'x', 'x')");
         author = add_author("clara@example.org", 5);
         egor = add_author("egor@example.org", 6);
-        testkit::run(loop, [this] { return office.start(); });
-        gateway.forward_to(office);
+        testkit::run(loop, [this] { return seller_server.start(); });
+        gateway.forward_to(seller_server);
     }
     ~seller_fixture()
     {
-        testkit::run(loop, [this] { return office.stop(); });
+        testkit::run(loop, [this] { return seller_server.stop(); });
     }
 
     site::visitor add_author(const std::string& email, std::int64_t course_id)
@@ -74,7 +74,8 @@ public:
 
     site::visitor author, egor;
     testkit::fake_gateway::test_response last;
-    site::inner_server office{loop.get_executor(), seller_slice(), gateway.settings(), pages, route_table()};
+    site::inner_server seller_server{
+        loop.get_executor(), seller_slice(), gateway.settings(), pages, route_table()};
 
 private:
     std::vector<site::inner_route> route_table()
@@ -134,7 +135,7 @@ TEST_CASE(
     "a duplicate purchase from two accounts is shown to the seller and refunded with one button", "[seller]")
 {
     seller_fixture shop;
-    const auto buys = [&] {
+    const auto buy_by_transfer = [&] {
         const auto order = shop.add_order();
         const auto payment = shop.add_payment(order, provider_kind::transfer);
         shop.poll_payment_once(payment);
@@ -144,25 +145,26 @@ TEST_CASE(
                         {"amount", "1500"}}) == 303);
         return path;
     };
-    const auto first = buys();
-    const auto second = buys();
+    const auto first = buy_by_transfer();
+    const auto second = buy_by_transfer();
     shop.sql(
         "insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state,"
         " cause, priority, playable_scopes, entitled_by) select gen_random_uuid(), user_id, 5, 501, 'x', 'x',"
         " 'confirmed', 'entitled', 'fresh', '{a,b}', 'billing' from billing.orders");
     CHECK(page_has(shop.get_page(shop.author, second), "the buyer will lose 2 videos."));
     CHECK(shop.get_page(shop.author, "").find("Duplicate purchase") == std::string::npos);
-    const auto stays = shop.query_value("select user_id from billing.orders order by number limit 1");
-    shop.sql("update accounts.users set deleted_at = now(), merged_into = '" + stays + "' where id <> '" +
-             stays +
+    const auto kept_user_id = shop.query_value("select user_id from billing.orders order by number limit 1");
+    shop.sql("update accounts.users set deleted_at = now(), merged_into = '" + kept_user_id +
+             "' where id <> '" + kept_user_id +
              "' and id in (select user_id from billing.orders); update billing.orders set user_id = '" +
-             stays + "'; update billing.entitlements set user_id = '" + stays + "'");
+             kept_user_id + "'; update billing.entitlements set user_id = '" + kept_user_id + "'");
     CHECK(page_has(shop.get_page(shop.author, ""), "Duplicate purchase: orders"));
     CHECK_THAT(shop.get_page(shop.author, second), !Catch::Contains("the buyer will lose"));
     shop.sql(
         "insert into accounts.lesson_views (course_id, lesson_id, user_id, plays_of_kept_account, plays_of_merged_account) values"
         " (5, 501, '" +
-        stays + "', 9, 1), (5, 502, '" + stays + "', 0, 1), (6, 601, '" + stays + "', 9, 9)");
+        kept_user_id + "', 9, 1), (5, 502, '" + kept_user_id + "', 0, 1), (6, 601, '" + kept_user_id +
+        "', 9, 9)");
     CHECK(shop.get_page(shop.author, "").find("Duplicate purchase") == std::string::npos); // both were opened
     // Only the payment confirmation page has played it.
     shop.sql("delete from accounts.lesson_views where lesson_id = 502");
@@ -183,25 +185,25 @@ TEST_CASE("gift lookups of unrelated people are limited and audited, and skip ad
     seller_fixture shop;
     const auto product = seller_fixture::new_id();
     REQUIRE(shop.post_product(product) == 303);
-    const auto gives = [&](const std::string& email) {
+    const auto gift_to = [&](const std::string& email) {
         const nlohmann::json payload{{"product_id", product}, {"email", email}};
         return shop.gateway.call(shop.author, "POST", "/v1/orders", payload.dump()).status;
     };
     shop.sql(
         "insert into accounts.users (id, email, created_by) values (gen_random_uuid(), 'trap@example.org', '" +
         shop.egor.name() + "'), (gen_random_uuid(), 'own@example.org', '" + shop.author.name() + "')");
-    CHECK(gives("trap@example.org") == 400);
+    CHECK(gift_to("trap@example.org") == 400);
     for (int i = 1; i < max_gift_lookups_per_day; ++i)
-        CHECK(gives("nobody@example.org") == 400);
-    CHECK(gives("nobody@example.org") == 429);
-    CHECK(gives("egor@example.org") == 429);
+        CHECK(gift_to("nobody@example.org") == 400);
+    CHECK(gift_to("nobody@example.org") == 429);
+    CHECK(gift_to("egor@example.org") == 429);
     CHECK(shop.post_sales_form(shop.author, "/orders",
               {{"seller", base::to_string(shop.seller)}, {"email", "egor@example.org"}, {"product", product},
                   {"nonce", seller_fixture::new_id()}}) == 422);
     CHECK(shop.query_value("select count(*) from billing.outbox where body like '%order.look_up%'") == "10");
-    CHECK(gives("own@example.org") == 201);
+    CHECK(gift_to("own@example.org") == 201);
     shop.sql("update billing.gift_lookups set requested_at = requested_at - interval '1 day'");
-    CHECK(gives("egor@example.org") == 201);
+    CHECK(gift_to("egor@example.org") == 201);
 }
 
 TEST_CASE("an author sets up a shop, and each setup step is checked off automatically", "[seller]")
@@ -246,7 +248,7 @@ TEST_CASE("an author sets up a shop, and each setup step is checked off automati
             "select amount from billing.prices r join billing.products p using (product_id) where p.seller_id = '" +
             seller + "'") == "150050");
     CHECK(page_has(shop.get_page(shop.egor, ""), "1 step to your first sale"));
-    // Somebody else's.
+    // Clara cannot change Egor's product.
     CHECK(shop.post_sales_form(shop.author, path + "/state", {{"state", "withdrawn"}}) == 404);
 
     const seller_fixture::fields keys{
@@ -309,19 +311,19 @@ TEST_CASE("validation errors of a product or promo code appear in the form, and 
     }
     CHECK(shop.query_value("select count(*) from billing.products") == "1"); // the fixture's own
 
-    const auto saves_code = [&](const std::string& code, const std::string& amount_off,
-                                const std::string& unit, const std::string& until = "") {
+    const auto post_promo_code = [&](const std::string& code, const std::string& amount_off,
+                                     const std::string& unit, const std::string& until = "") {
         return shop.post_sales_form(shop.author, "/codes/" + seller_fixture::new_id(),
             {{"seller", base::to_string(shop.seller)}, {"code", code}, {"amount_off", amount_off},
                 {"in", unit}, {"product", ""}, {"max_redemptions", ""}, {"max_per_person", "1"},
                 {"until", until}});
     };
-    CHECK(saves_code("весна 20", "20", "percent") == 303);
-    CHECK(saves_code("ВЕСНА20", "10", "percent") == 422); // the same one
-    CHECK(saves_code("SPRING", "101", "percent") == 422);
-    CHECK(saves_code("SPRING", "0", "RUB") == 422);
-    CHECK(saves_code("A!", "10", "percent") == 422);
-    CHECK(saves_code("SPRING", "10", "percent", "2020-01-31") == 422); // over before it begins
+    CHECK(post_promo_code("весна 20", "20", "percent") == 303);
+    CHECK(post_promo_code("ВЕСНА20", "10", "percent") == 422); // the same one
+    CHECK(post_promo_code("SPRING", "101", "percent") == 422);
+    CHECK(post_promo_code("SPRING", "0", "RUB") == 422);
+    CHECK(post_promo_code("A!", "10", "percent") == 422);
+    CHECK(post_promo_code("SPRING", "10", "percent", "2020-01-31") == 422); // over before it begins
     CHECK(page_has(shop.last.text, "<strong>ВЕСНА20</strong>"));
     CHECK_FALSE(page_has(shop.last.text, "until 2020-01-31")); // the day in the form is not the listed code's
     CHECK(shop.query_value("select string_agg(code, ' ') from billing.promo_codes") == "ВЕСНА20");
@@ -370,16 +372,16 @@ TEST_CASE(
                   {"proof", "transfer 42"}}) == 303);
     CHECK(shop.ledger_balance("buyer") == "0");
 
-    const auto too_dear = shop.add_order();
-    const auto doubled = shop.add_payment(too_dear, provider_kind::transfer);
+    const auto overpaid_order = shop.add_order();
+    const auto doubled = shop.add_payment(overpaid_order, provider_kind::transfer);
     shop.poll_payment_once(doubled);
-    const auto its_page = "/orders/" + base::to_string(too_dear);
-    CHECK(shop.post_sales_form(shop.author, its_page + "/mark-paid",
+    const auto overpaid_path = "/orders/" + base::to_string(overpaid_order);
+    CHECK(shop.post_sales_form(shop.author, overpaid_path + "/mark-paid",
               {{"nonce", seller_fixture::new_id()}, {"payment", base::to_string(doubled.payment_id)},
                   {"amount", "3000"}}) == 303);
     auto reads_russian = shop.author;
     reads_russian.language = "ru";
-    CHECK(page_has(shop.get_page(reads_russian, its_page), "Заплатили больше, чем нужно"));
+    CHECK(page_has(shop.get_page(reads_russian, overpaid_path), "Заплатили больше, чем нужно"));
 
     const auto table = shop.gateway.get(shop.author, "/admin/sales/csv?from=2020-01-01&to=2090-01-01").text;
     CHECK(page_has(table, ",1500.00,,RUB"));
@@ -389,14 +391,14 @@ TEST_CASE(
     const std::string surplus = "select refund_id from billing.refunds where state = 'stuck'";
     shop.run_worker_until(
         [&] { return shop.query_value("select count(*) from (" + surplus + ") r") == "1"; });
-    CHECK_THAT(
-        shop.get_page(shop.author, its_page), Catch::Contains("never arrived") && !Catch::Contains("Retry"));
-    CHECK(shop.post_sales_form(shop.author, its_page + "/returned",
+    CHECK_THAT(shop.get_page(shop.author, overpaid_path),
+        Catch::Contains("never arrived") && !Catch::Contains("Retry"));
+    CHECK(shop.post_sales_form(shop.author, overpaid_path + "/returned",
               {{"nonce", shop.new_id()}, {"refund", shop.query_value(surplus)},
                   {"intent", "never_arrived"}}) == 303);
-    CHECK(page_has(shop.get_page(shop.author, its_page), "was recorded by mistake"));
+    CHECK(page_has(shop.get_page(shop.author, overpaid_path), "was recorded by mistake"));
     CHECK(shop.query_value("select count(*) from billing.outbox where body like '%by mistake%'") == "1");
-    CHECK(shop.query_order_state(too_dear) == "paid");
+    CHECK(shop.query_order_state(overpaid_order) == "paid");
     CHECK(shop.ledger_balance("provider") == "250000");
 }
 
@@ -485,7 +487,7 @@ TEST_CASE("a seller must choose each tax setting, and enables Crypto Pay below i
     seller_fixture shop;
     const auto seller = base::to_string(shop.seller);
     shop.sql("delete from billing.provider_accounts");
-    for (const auto& p : shop.money.all_providers()) {
+    for (const auto& p : shop.shared_worker.all_providers()) {
         const auto page =
             shop.get_page(shop.author, "/payment-methods/" + std::string(base::name_of(p->kind())));
         CHECK(page_has(page, "><option value=\"\">Not selected</option>"));
@@ -566,11 +568,11 @@ TEST_CASE("shop staff are notified of each paid order, or get an evening digest"
     const auto notified = [&] {
         return shop.query_value("select count(*) from billing.outbox where body like '%\"sale%'");
     };
-    const auto wants = [&](const std::string& frequency) {
+    const auto set_frequency = [&](const std::string& frequency) {
         CHECK(shop.post_sales_form(shop.author, "/notifications",
                   {{"seller", base::to_string(shop.seller)}, {"notifications", frequency}}) == 303);
     };
-    const auto pays = [&] {
+    const auto pay_by_transfer = [&] {
         const auto order = shop.add_order();
         const auto payment = shop.add_payment(order, provider_kind::transfer);
         shop.poll_payment_once(payment);
@@ -578,13 +580,13 @@ TEST_CASE("shop staff are notified of each paid order, or get an evening digest"
                   {{"nonce", seller_fixture::new_id()}, {"payment", base::to_string(payment.payment_id)},
                       {"amount", "1500"}}) == 303);
     };
-    pays();
+    pay_by_transfer();
     CHECK(notified() == "0"); // nobody asked for it
-    wants("each");
-    pays();
+    set_frequency("each");
+    pay_by_transfer();
     CHECK(notified() == "1");
-    wants("daily");
-    pays();
+    set_frequency("daily");
+    pay_by_transfer();
     CHECK(notified() == "1");
     shop.sql("update billing.sale_notification_settings set notified_until = now() - interval '1 day'");
     shop.transact(send_daily_sales_digests);
@@ -663,7 +665,8 @@ TEST_CASE("the seller API's responses match openapi.yaml", "[seller]")
 TEST_CASE("an uploaded image is re-encoded as JPEG, and a broken one changes nothing", "[seller]")
 {
     seller_fixture shop;
-    const auto uploads = [&](const site::visitor& viewer, const std::string& field, const std::string& file) {
+    const auto upload_field = [&](const site::visitor& viewer, const std::string& field,
+                                  const std::string& file) {
         const auto part = [](const std::string& name, const std::string& content) {
             return "--cut\r\nContent-Disposition: form-data; name=\"" + name + "\"\r\n\r\n" + content +
                    "\r\n";
@@ -681,12 +684,13 @@ TEST_CASE("an uploaded image is re-encoded as JPEG, and a broken one changes not
     const auto dot = base::from_base64(
         "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAIAAACQd1PeAAAADElEQVR4nGNgYGAAAAAEAAH2FzhVAAAAAElFTkSuQmCC")
                          .value();
-    CHECK(uploads(shop.egor, "cover", dot).status >= 403);
-    CHECK_THAT(uploads(shop.author, "cover", "<svg>").text, Catch::Contains("SVG files are not supported"));
+    CHECK(upload_field(shop.egor, "cover", dot).status >= 403);
+    CHECK_THAT(
+        upload_field(shop.author, "cover", "<svg>").text, Catch::Contains("SVG files are not supported"));
     CHECK(stored().empty());
-    CHECK(uploads(shop.author, "cover", dot).status == 303);
+    CHECK(upload_field(shop.author, "cover", dot).status == 303);
     CHECK(stored() == "ffd8");
-    CHECK(uploads(shop.author, "remove-cover", "on").status == 303);
+    CHECK(upload_field(shop.author, "remove-cover", "on").status == 303);
     CHECK(stored().empty());
 }
 
@@ -704,7 +708,8 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
         fixture.last = fixture.gateway.call(viewer, method, path, body);
         return fixture.last.status;
     };
-    const auto lacks = [&](const std::string& path, std::initializer_list<std::string_view> texts) {
+    const auto check_page_lacks = [&](const std::string& path,
+                                      std::initializer_list<std::string_view> texts) {
         const auto page = fixture.get_page(member, path);
         for (const auto text : texts)
             CHECK_THAT(page, !Catch::Contains(std::string(text)));
@@ -712,7 +717,7 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
 
     CHECK(page_has(fixture.get_page(member, ""), "team member of the shop “School”"));
     CHECK(page_has(fixture.get_page(member, "/new-product"), "team member of the shop “School”"));
-    lacks("", {"/payment-methods", "/terms", "/csv", "/admin/sales/shop", "seller=new"});
+    check_page_lacks("", {"/payment-methods", "/terms", "/csv", "/admin/sales/shop", "seller=new"});
     CHECK(fixture.post_sales_form(member, "",
               {{"nonce", fixture.new_id()}, {"name", "Mine"}, {"contact", "me"}, {"course-5", "on"}}) == 404);
 
@@ -761,7 +766,7 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
         400);
     CHECK(page_has(fixture.last.text, "more than 50%"));
     CHECK(code(with("large_codes"), "90", "percent") == 303);
-    lacks("/codes", {"SECRET"});
+    check_page_lacks("/codes", {"SECRET"});
     CHECK(api(member, "GET", "/v1/promo-codes") == 200);
     CHECK(fixture.last.text == R"({"codes":[]})");
 
@@ -769,8 +774,8 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
     const auto order = "/orders/" + base::to_string(order_id);
     const auto payment = fixture.add_payment(order_id, provider_kind::transfer);
     fixture.poll_payment_once(payment);
-    lacks(order, {"/mark-paid", "/admin/new-message"});
-    // There the member sees only the orders.
+    check_page_lacks(order, {"/mark-paid", "/admin/new-message"});
+    // The order still links to its buyer's page, where the member sees only the orders.
     CHECK(page_has(fixture.get_page(member, order), "/admin/students/"));
     const auto arrived = [&](const site::visitor& viewer, const std::string& amount) {
         return fixture.post_sales_form(viewer, order + "/mark-paid",
@@ -780,7 +785,7 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
     CHECK(arrived(member, "1500") == 403);
     CHECK(arrived(with("free_access"), "1500") == 303);
     fixture.sql("update billing.orders set full_price = 10 * total, code_id = '" + code_id + "'");
-    lacks(order, {"/refund", "/dispute", "SECRET"});
+    check_page_lacks(order, {"/refund", "/dispute", "SECRET"});
     CHECK(page_has(fixture.get_page(with("large_codes"), order), "SECRET"));
     const seller_fixture::fields refund{
         {"nonce", fixture.new_id()}, {"amount", "100"}, {"reason", "requested"}};
@@ -792,11 +797,11 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
     CHECK(fixture.post_sales_form(with("refunds"), order + "/refund", refund) == 303);
 
     const auto gift = R"({"email": "egor@example.org", "product_id": ")" + sold + "\"}";
-    lacks("/orders", {"Grant a product"});
+    check_page_lacks("/orders", {"Grant a product"});
     CHECK(api(member, "POST", "/v1/orders", gift) == 403);
     CHECK(api(with("free_access"), "POST", "/v1/orders", gift) == 201);
     fixture.sql("update billing.seller_courses set purchase_required_since = now()");
-    lacks("/products", {"for_buyers"});
+    check_page_lacks("/products", {"for_buyers"});
     CHECK(fixture.post_sales_form(member, "/courses/5", {{"seller", shop}, {"for_buyers", "no"}}) == 403);
     CHECK(fixture.post_sales_form(
               with("free_access"), "/courses/5", {{"seller", shop}, {"for_buyers", "no"}}) == 303);
@@ -866,19 +871,19 @@ TEST_CASE("the seller learns of a receipt that fails after the money has moved",
     CHECK(shop.get_page(shop.author, path).find("could not register") == std::string::npos);
 
     // One worker crashes after it has taken the checks, and the calls of the next one fail.
-    const std::string hurry = "update billing.missing_receipts set check_at = now()";
-    shop.sql(hurry);
+    const std::string make_checks_due_sql = "update billing.missing_receipts set check_at = now()";
+    shop.sql(make_checks_due_sql);
     CHECK(
         shop.transact([&](db::transaction& tx) { return claim_receipt_checks(tx, shop.keys, 10); }).size() ==
         2);
-    shop.sql(hurry);
+    shop.sql(make_checks_due_sql);
     shop.fake_api.silent_calls = 2;
     shop.run_worker_until([&] { return shop.fake_api.silent_calls == 0; });
     CHECK(pending() == "2");
 
     shop.fake_api.payments.at(object)["receipt_registration"] = outcome;
     shop.fake_api.refunds.begin()->second["receipt_registration"] = outcome;
-    shop.sql(hurry + (outcome == "pending" ? ", since = now() - interval '73 hours'" : ""));
+    shop.sql(make_checks_due_sql + (outcome == "pending" ? ", since = now() - interval '73 hours'" : ""));
     shop.run_worker_until([&] { return pending() == "0"; });
     const auto page = shop.get_page(shop.author, path);
     for (const auto* text : {"could not register", "Issue the 1,500", "payment receipt manually",

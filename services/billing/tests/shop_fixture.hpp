@@ -64,6 +64,7 @@ public:
             " first_seen_at) values (5, " +
             lesson_and_module + ", 1, 'Lesson', 1, 1, now())");
     }
+    // `term_and_days` and `content` are SQL values: "'days', 7", and "course, module, lesson[, item]" (null: all).
     void add_product(const std::string& name, const std::string& term_and_days, std::int64_t price,
         const std::string& content)
     {
@@ -78,6 +79,7 @@ public:
             "insert into billing.product_contents values ('" +
             uuid_text(id) + "', " + content + ")");
     }
+    // The discount is three SQL values: "10, null, null" or "null, 2500, 'RUB'". `max_uses` may be "null".
     void add_promo_code(const std::string& code, const std::string& percent_amount_currency,
         const std::string& max_uses, int max_per_person)
     {
@@ -94,7 +96,7 @@ public:
         return id;
     }
 
-    // Waitlist offers pause during the author's night.
+    // Adds an author in whose time zone it is noon now, because waitlist offers pause during the author's night.
     void add_author_at_noon()
     {
         const auto id = "'" + uuid_text(add_buyer()) + "'";

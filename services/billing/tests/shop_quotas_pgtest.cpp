@@ -98,12 +98,12 @@ TEST_CASE("gifts, free orders and payment attempts are limited")
 
     add_orders("'user/clara'", 2000);
     const auto gift = shop.make_order_input(shop.add_buyer(), "course");
-    const auto present = [&] {
+    const auto give_gift = [&] {
         shop.transact([&](db::transaction& tx) { gift_product(tx, staff_actor(), gift); });
     };
-    CHECK_THROWS_WITH(present(), Contains("2000 gifts per day"));
+    CHECK_THROWS_WITH(give_gift(), Contains("2000 gifts per day"));
     shop.advance_time("25 hours");
-    present();
+    give_gift();
     CHECK(
         shop.query_value(
             "select body::json->'data'->>'sender_course_id' from billing.outbox where type = 'notification_requested'"

@@ -51,9 +51,9 @@ void deliver_random_star_events(int event_count)
     std::vector<payment> invoices;
     for (int i = 0; i < event_count / 10; ++i)
         invoices.push_back(shop.create_invoice());
-    testkit::run(shop.loop, [&] { return shop.money.start(); });
+    testkit::run(shop.loop, [&] { return shop.shared_worker.start(); });
     std::mt19937 dice(20261221);
-    std::size_t paid = 0; // the first ones are
+    std::size_t paid = 0; // how many invoices are paid, counted from the first
     for (int i = 0; i < event_count; ++i) {
         const auto index = dice() % invoices.size();
         if (dice() % 4 == 0 && paid < invoices.size() / 2) {
@@ -101,7 +101,7 @@ TEST_CASE("a Stars invoice that is paid twice grants access, and the second paym
     CHECK(shop.ledger_balance("provider", "XTR") == "250");
 }
 
-TEST_CASE("Stars are refunded only in full, and parts that are stuck leave together")
+TEST_CASE("Stars are refunded only in full, and retrying one stuck part of a refund sends all its parts")
 {
     stars_fixture shop;
     shop.connect_provider(provider_kind::stars, {{"receipts", "nobody"}}, "");
@@ -110,7 +110,8 @@ TEST_CASE("Stars are refunded only in full, and parts that are stuck leave toget
     shop.run_worker_until([&] { return shop.query_order_state(paid.order_id) == "paid"; });
     const auto refund_stars = [&](std::int64_t amount) {
         return shop.transact([&](db::transaction& tx) {
-            return issue_refund(tx, shop.clara, {paid.order_id, {amount, currency::stars}, false, "asked"});
+            return issue_refund(tx, shop.clara,
+                {paid.order_id, {amount, currency::stars}, /*revokes_access=*/false, "asked"});
         });
     };
     CHECK_THROWS_WITH(refund_stars(100), Catch::Contains("only in full"));
@@ -172,7 +173,7 @@ TEST_CASE("Stars: one credit for each charge, and none for others", "[notificati
     deliver_random_star_events(200);
 }
 
-TEST_CASE("10,000 Stars events", "[.long]")
+TEST_CASE("Stars: each charge is credited once among 10,000 random events", "[.long]")
 {
     deliver_random_star_events(10'000);
 }

@@ -8,11 +8,11 @@ using namespace coursegate::billing;
 
 namespace {
 
-// One statement gives one state to all rows that the trigger changes.
-template <class State, class News>
-void check_transitions(std::initializer_list<State> states, std::initializer_list<News> all_news)
+// For each trigger, the states that SQL changes from and to must be those of next_state().
+template <class State, class Trigger>
+void check_transitions(std::initializer_list<State> states, std::initializer_list<Trigger> triggers)
 {
-    for (const auto trigger : all_news) {
+    for (const auto trigger : triggers) {
         const auto change = transition_for(trigger);
         std::vector<std::string> from;
         for (const auto s : states)

@@ -35,24 +35,24 @@ void deliver_random_webhooks(provider_kind provider, currency order_currency, in
     for (int i = 0; i < webhook_count / 10; ++i)
         objects.push_back(shop.begin_payment(shop.add_order(order_currency), provider));
     // It polls payments while more webhooks arrive.
-    testkit::run(shop.loop, [&] { return shop.money.start(); });
+    testkit::run(shop.loop, [&] { return shop.shared_worker.start(); });
 
     std::mt19937 dice(20261221);
-    const auto any = [&](std::size_t n) {
+    const auto random_below = [&](std::size_t n) {
         return std::uniform_int_distribution<std::size_t>(0, n - 1)(dice);
     };
     std::set<std::string> paid;
     int refused = 0;
     for (int i = 0; i < webhook_count; ++i) {
-        const auto& id = objects[any(objects.size())];
-        auto webhook = shop.fake_api.webhook_for(id); // before it is paid, sometimes: it comes late
-        const auto kind = static_cast<webhook_kind>(any(3));
-        if (any(4) == 0 && paid.size() < objects.size() / 2 && paid.insert(id).second)
+        const auto& id = objects[random_below(objects.size())];
+        auto webhook = shop.fake_api.webhook_for(id); // stale if the object is paid below
+        const auto kind = static_cast<webhook_kind>(random_below(3));
+        if (random_below(4) == 0 && paid.size() < objects.size() / 2 && paid.insert(id).second)
             shop.fake_api.simulate_payment(id);
         if (kind == webhook_kind::forged)
             forge_webhook(webhook);
         if (kind == webhook_kind::truncated)
-            webhook.body.resize(any(webhook.body.size()));
+            webhook.body.resize(random_below(webhook.body.size()));
         const auto status = shop.post_webhook(provider, webhook);
         refused += status == 403 ? 1 : 0;
         CHECK((status == 200 || kind != webhook_kind::authentic));
@@ -85,12 +85,13 @@ TEST_CASE("YooKassa's webhooks: one credit for each paid object, and none for ot
     deliver_random_webhooks(provider_kind::yookassa, currency::rub, 500);
 }
 
-TEST_CASE("Crypto Pay's webhooks: the same, and an invalid signature is always rejected", "[notifications]")
+TEST_CASE("Crypto Pay's webhooks: one credit for each paid invoice, and an invalid signature is rejected",
+    "[notifications]")
 {
     deliver_random_webhooks(provider_kind::crypto_pay, currency::usdt, 500);
 }
 
-TEST_CASE("10,000 webhooks of each provider", "[.long]")
+TEST_CASE("each payment is credited once among 10,000 random webhooks of each provider", "[.long]")
 {
     deliver_random_webhooks(provider_kind::yookassa, currency::rub, 10'000);
     deliver_random_webhooks(provider_kind::crypto_pay, currency::usdt, 10'000);

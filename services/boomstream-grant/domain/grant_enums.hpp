@@ -22,17 +22,17 @@ using namespace boomstream; // its dates, messages and lists, and its client
 using courses::grant_state; // plan/grant_state.hpp computes it
 using courses::request_state;
 using courses::revocation_kind;
-using events::call_priority;
+using events::call_priority; // selects the work queue: fresh or backfill
 using events::grant_cause;
 
-// Students are reconciled in this order, and within a rank in the order of their first marks. The SQL type has the same
-// name and values.
+// Students are reconciled in this order, and within a rank in the order of their first marks. All ranks but the last
+// are in the fresh work queue. The SQL type has the same name and values.
 enum class student_rank
 {
     new_pass,
     single_change, // a request, a purchase or an enrollment, for which one person waits
     cohort,        // a date has come, usually for many students at once
-    backfill,      // the only rank in the backfill queue
+    backfill,      // the only rank in the backfill work queue
 };
 BOOST_DESCRIBE_ENUM(student_rank, new_pass, single_change, cohort, backfill)
 

@@ -23,7 +23,7 @@ struct two_authors : world
             add_lesson(id);
             attach_video(id, "MEDIA0" + std::to_string(id), "SUB" + std::to_string(id));
         }
-        add_lesson(21, 2, other);
+        add_lesson(21, /*tasks=*/2, other);
         attach_video(21, "MEDIA021", "SUB21", 1, other);
         anna = add_user(101, "111111111");
         boris = add_user(102, "222222222");
@@ -64,10 +64,10 @@ TEST_CASE("a student has one code per Boomstream project, shared by all its subs
     world.run_scenario([&]() -> async::task<void> { co_await world.unlock_all(); });
     CHECK(world.stub.has_buyer("SUB11", "111111111"));
     CHECK(world.stub.has_buyer("SUB12", "111111111"));
-    const auto first = world.stub.code_for_label("111111111");
-    const auto second = world.codes_of(world.anna, "SUB21").at(0);
-    CHECK(first != second);
-    for (const auto& code : {first, second}) {
+    const auto first_project_code = world.stub.code_for_label("111111111");
+    const auto second_project_code = world.codes_of(world.anna, "SUB21").at(0);
+    CHECK(first_project_code != second_project_code);
+    for (const auto& code : {first_project_code, second_project_code}) {
         CHECK(code.size() == 9);
         CHECK(code.front() != '0');
     }
@@ -76,18 +76,18 @@ TEST_CASE("a student has one code per Boomstream project, shared by all its subs
     // A returning student gets their previous code.
     world.run_scenario([&]() -> async::task<void> {
         for (const std::int64_t lesson : {11, 12}) {
-            (void)co_await world.request_manual_change(world.anna, lesson, false);
+            (void)co_await world.request_manual_change(world.anna, lesson, /*is_grant=*/false);
             co_await world.wait_for_grant_state(world.anna, lesson, "revoked");
         }
-        (void)co_await world.request_manual_change(world.anna, 12, true);
+        (void)co_await world.request_manual_change(world.anna, 12, /*is_grant=*/true);
         co_await world.wait_for_grant_state(world.anna, 12, "confirmed");
     });
-    CHECK(world.stub.code_for_label("111111111") == first);
+    CHECK(world.stub.code_for_label("111111111") == first_project_code);
     CHECK(world.stub.has_buyer("SUB12", "111111111"));
 }
 
 // A transfer changes the key, too. Imported codes are never sent, so this is how a code could reach a second project.
-TEST_CASE("a course that gets the key of another project takes no code of the former project there")
+TEST_CASE("a student's code is not reused when a course changes to the key of another project")
 {
     const std::string order = GENERATE("key first", "together", "subscription first", "unknown outcome");
     CAPTURE(order);
@@ -110,14 +110,14 @@ TEST_CASE("a course that gets the key of another project takes no code of the fo
         REQUIRE(world.stub.has_buyer("SUB21", "111111111")); // one project, so one code
 
         if (order == "subscription first") {
-            world.stub.next = {failure_mode::not_found}; // the former key does not see it
+            world.stub.next_faults = {failure_mode::not_found}; // the former key does not see it
             world.hold_retries();
             change_subscription();
             co_await announce();
             co_await world.wait_for_grant_state(world.anna, 21, "failed,confirmed");
         }
         else if (order == "unknown outcome") {
-            world.stub.next = {failure_mode::truncated_before};
+            world.stub.next_faults = {failure_mode::truncated_before};
             change_subscription();
             co_await announce();
             co_await world.wait_for_unknown_outcome();

@@ -135,7 +135,7 @@ TEST_CASE("a changed expiry reaches Boomstream, in both directions and without a
         co_await world.until("closed",
             [&] { return end_of("SUB11") < "2090" && end_of("SUB12") < "2090" && world.is_idle(); });
         CHECK(world.decision_reason(anna, 11) == "access_ended");
-        // And is unlocked again as soon as the expiry is extended.
+        // The grant stays confirmed, so extending the expiry unlocks the lesson again.
         CHECK(world.grant_states_of(anna, 11) == "confirmed");
         co_await set_access_expiry(world, "null");
         co_await world.until("open again", [&] {
@@ -159,7 +159,7 @@ TEST_CASE("an expiry that changes during an update call is sent after that call"
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.until("requested", [&] { return world.stub.calls["addbuyer"] == 1; });
         co_await set_access_expiry(world, "'2090-06-30 20:59:59+00'"); // the buyer is not there yet
-        co_await world.until("told", [&] { return world.stub.calls["updatebuyer"] == 1; });
+        co_await world.until("sent to Boomstream", [&] { return world.stub.calls["updatebuyer"] == 1; });
         co_await set_access_expiry(world, "'2091-06-30 20:59:59+00'");
         co_await world.until("the last one", [&] {
             return world.stub.buyers["SUB11"]["123456789"].end == "2091-06-30 23:59:59" && world.is_idle();
@@ -178,9 +178,9 @@ TEST_CASE("a lesson revoked during an expiry update is revoked right after that 
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
         world.stub.latency = 1s;
         co_await set_access_expiry(world, "'2090-06-30 20:59:59+00'");
-        co_await world.until("told", [&] { return world.stub.calls["updatebuyer"] == 1; });
+        co_await world.until("sent to Boomstream", [&] { return world.stub.calls["updatebuyer"] == 1; });
         world.stub.latency = 0s;
-        (void)co_await world.request_manual_change(anna, 11, false);
+        (void)co_await world.request_manual_change(anna, 11, /*is_grant=*/false);
         co_await world.wait_for_grant_state(anna, 11, "revoked");
     });
     CHECK(world.stub.count_buyers("SUB11") == 0);
@@ -194,7 +194,7 @@ TEST_CASE("a rejected expiry update is retried, and a lost buyer is recreated")
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
-        world.stub.next = {failure_mode::refuse_failed, failure_mode::not_found};
+        world.stub.next_faults = {failure_mode::refuse_failed, failure_mode::not_found};
         co_await set_access_expiry(world, "'2090-06-30 20:59:59+00'");
         co_await world.until("there again", [&] {
             return world.stub.calls["addbuyer"] == 2 &&
@@ -219,13 +219,13 @@ TEST_CASE("a lesson revoked and granted again before the call is sent still gets
         co_await set_access_expiry(world, "'2090-06-30 20:59:59+00'");
         co_await world.until("planned",
             [&] { return world.query_number("select count(*) from access.buyers where extend") == 1; });
-        (void)co_await world.request_manual_change(anna, 11, false);
+        (void)co_await world.request_manual_change(anna, 11, /*is_grant=*/false);
         co_await world.until(
             "closing", [&] { return world.query_value("select closing from access.grants") == "t"; });
-        const auto request = co_await world.request_manual_change(anna, 11, true);
+        const auto request = co_await world.request_manual_change(anna, 11, /*is_grant=*/true);
         co_await world.until("open again", [&] { return world.request_state(request) == "done"; });
         world.sql("delete from accounts.boomstream_pause");
-        co_await world.until("told", [&] { return world.is_idle(); });
+        co_await world.until("sent to Boomstream", [&] { return world.is_idle(); });
     });
     REQUIRE(world.stub.count_buyers("SUB11") == 1);
     CHECK(world.stub.buyers["SUB11"].begin()->second.end == "2090-06-30 23:59:59");
@@ -239,7 +239,7 @@ TEST_CASE("a subscription that two courses use ends with the last of them")
     world.add_course();
     world.add_course(other);
     world.add_lesson(11);
-    world.add_lesson(21, 2, other);
+    world.add_lesson(21, /*tasks=*/2, other);
     world.attach_video(11, "MEDIA011", "SHARED");
     world.attach_video(21, "MEDIA021", "SHARED", 1, other);
     world.stub.videos = {{"MEDIA011", {}}, {"MEDIA021", {}}}; // so both keys see the subscription
@@ -271,7 +271,7 @@ TEST_CASE("an expiry that is near is sent to Boomstream first")
     world world;
     set_up_course(world, {11, 12});
     world.add_course(other);
-    world.add_lesson(21, 2, other);
+    world.add_lesson(21, /*tasks=*/2, other);
     world.attach_video(21, "MEDIA021", "SUB21", 1, other);
     world.settings.budget.concurrency = 1;
     world.settings.call_deadline = 30s; // the late call below is held until we have checked
@@ -283,7 +283,7 @@ TEST_CASE("an expiry that is near is sent to Boomstream first")
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.until(
             "open", [&] { return world.count_events("grant_issued") == 2 && world.is_idle(); });
-        world.stub.next = {failure_mode::late}; // holds the only call
+        world.stub.next_faults = {failure_mode::late}; // holds the only call
         co_await world.record_and_deliver_pass(101, 12);
         co_await world.until("held", [&] { return world.stub.calls["addbuyer"] == 3; });
         co_await set_access_expiry(world, "'2090-06-30 20:59:59+00'");
@@ -304,7 +304,7 @@ TEST_CASE("an expiry that is near is sent to Boomstream first")
             return world.query_value("select rank from access.buyers where state = 'closing'") == "normal";
         });
         world.stub.release.set();
-        co_await world.until("told", [&] { return world.is_idle(); });
+        co_await world.until("sent to Boomstream", [&] { return world.is_idle(); });
     });
 }
 

@@ -24,15 +24,15 @@ const std::vector<table_row> rule_cases{
     // on_pass
     {"a lesson with tasks opens when it is passed", [](world& world) { pass_lesson(world, 12); }, 12, true,
         reason::passed},
-    {"a lesson with tasks is closed before", [](world&) {}, 12, false, reason::not_passed},
+    {"a lesson with tasks is closed until it is passed", [](world&) {}, 12, false, reason::not_passed},
     {"passing another lesson does not open it", [](world& world) { pass_lesson(world, 12); }, 13, false,
         reason::not_passed},
-    {"on_pass said of a lesson without tasks never opens it",
+    {"a lesson without tasks never opens under its own on_pass rule",
         [](world& world) {
             world.course.add_rule(courses::rule_scope::lesson, 11, courses::rule_kind::on_pass);
         },
         11, false, reason::cannot_be_passed},
-    {"on_pass said of the course leaves theory with the lesson before it",
+    {"under a course-wide on_pass rule, theory still opens with the lesson before it",
         [](world& world) {
             world.course.add_rule(courses::rule_scope::course, sample_course_id, courses::rule_kind::on_pass);
             pass_lesson(world, 13);
@@ -61,21 +61,21 @@ const std::vector<table_row> rule_cases{
             pass_lesson(world, 12);
         },
         21, true, reason::with_previous},
-    {"with_previous said of a lesson with tasks",
+    {"with_previous also applies to a lesson with tasks",
         [](world& world) {
             world.course.add_rule(courses::rule_scope::lesson, 13, courses::rule_kind::with_previous);
             pass_lesson(world, 12);
         },
         13, true, reason::with_previous},
-    {"theory follows a lesson opened by hand",
-        [](world& world) { world.manual[13] = make_manual_decision(true); }, 21, true, reason::with_previous},
+    {"theory follows a lesson opened by hand", [](world& world) { world.manual[13] = manual_grant(); }, 21,
+        true, reason::with_previous},
     {"theory does not follow a lesson closed by hand",
         [](world& world) {
             pass_lesson(world, 13);
-            world.manual[13] = make_manual_decision(false);
+            world.manual[13] = manual_lock();
         },
         21, false, reason::previous_not_open},
-    {"theory follows a lesson that stays open", [](world& world) { world.held[13] = {true, t0 - 10h}; }, 21,
+    {"theory follows a lesson that stays open", [](world& world) { world.held[13] = held_permanently; }, 21,
         true, reason::with_previous},
 
     // always, on_enrollment
@@ -135,18 +135,17 @@ const std::vector<table_row> rule_cases{
             pass_lesson(world, 12);
         },
         12, false, reason::waits_for_author},
-    {"a person opens what the rule would not",
-        [](world& world) { world.manual[12] = make_manual_decision(true); }, 12, true,
-        reason::granted_manually},
+    {"a person opens what the rule would not", [](world& world) { world.manual[12] = manual_grant(); }, 12,
+        true, reason::granted_manually},
     {"a closed lesson stays closed though it is passed",
         [](world& world) {
             pass_lesson(world, 12);
-            world.manual[12] = make_manual_decision(false);
+            world.manual[12] = manual_lock();
         },
         12, false, reason::locked_manually},
     {"a person opens a lesson the course does not have",
         [](world& world) {
-            world.manual[99] = make_manual_decision(true);
+            world.manual[99] = manual_grant();
             world.course.add_part(99, "MEDIA099");
         },
         99, true, reason::granted_manually},
@@ -169,7 +168,7 @@ const std::vector<table_row> rule_cases{
             world.course.add_rule(courses::rule_scope::course, sample_course_id, courses::rule_kind::manual);
         },
         11, false, reason::waits_for_author},
-    {"another module's rule does not",
+    {"another module's rule does not apply",
         [](world& world) {
             world.course.add_rule(courses::rule_scope::module, 1, courses::rule_kind::always);
         },
@@ -179,36 +178,36 @@ const std::vector<table_row> rule_cases{
     {"a changed rule does not close",
         [](world& world) {
             world.course.add_rule(courses::rule_scope::lesson, 12, courses::rule_kind::manual);
-            world.held[12] = {true, t0 - 10h};
+            world.held[12] = held_permanently;
         },
         12, true, reason::stays_open},
     {"a pending grant follows the rule",
         [](world& world) {
             world.course.add_rule(courses::rule_scope::lesson, 12, courses::rule_kind::manual);
-            world.held[12] = {false, t0 - 10h, false};
+            world.held[12] = {.confirmed = false, .since = t0 - 10h, .is_permanent = false};
         },
         12, false, reason::waits_for_author},
     {"a requested grant stays desired",
         [](world& world) {
             world.course.add_rule(courses::rule_scope::lesson, 12, courses::rule_kind::manual);
-            world.held[12] = {false, t0 - 10h};
+            world.held[12] = {.confirmed = false, .since = t0 - 10h};
         },
         12, true, reason::stays_open},
     {"an open lesson stays open without its video",
         [](world& world) {
-            world.held[12] = {true, t0 - 10h};
+            world.held[12] = held_permanently;
             world.course.media.clear();
         },
         12, true, reason::stays_open},
     {"an open lesson stays open in a paused course",
         [](world& world) {
-            world.held[12] = {true, t0 - 10h};
+            world.held[12] = held_permanently;
             world.course.state = courses::course_state::paused;
         },
         12, true, reason::stays_open},
     {"an open lesson stays open when it vanishes",
         [](world& world) {
-            world.held[12] = {true, t0 - 10h};
+            world.held[12] = held_permanently;
             world.course.lessons[1].is_removed = true;
         },
         12, true, reason::stays_open},
@@ -217,65 +216,69 @@ const std::vector<table_row> rule_cases{
     {"what was bought is open, passed or not",
         [](world& world) { world.progress.entitlements = {gift_entitlement(12)}; }, 12, true,
         reason::entitled},
-    {"another lesson is not", [](world& world) { world.progress.entitlements = {gift_entitlement(12)}; }, 13,
-        false, reason::not_passed},
+    {"a gift of one lesson does not open another",
+        [](world& world) { world.progress.entitlements = {gift_entitlement(12)}; }, 13, false,
+        reason::not_passed},
     {"a course that was bought is open from its first lesson to its last",
-        [](world& world) { world.progress.entitlements = {gift_entitlement(0)}; }, 23, true,
+        [](world& world) { world.progress.entitlements = {gift_entitlement(every_lesson)}; }, 23, true,
         reason::entitled},
-    {"it needs no enrollment, and no Stepik account",
+    {"a gift needs no enrollment, and no Stepik account",
         [](world& world) {
             world.progress = {};
             world.account.stepik_user_id.reset();
-            world.progress.entitlements = {gift_entitlement(0)};
+            world.progress.entitlements = {gift_entitlement(every_lesson)};
         },
         11, true, reason::entitled},
-    {"nor does leaving the course take it away",
+    {"leaving the course does not take a gift away",
         [](world& world) {
-            world.progress.entitlements = {gift_entitlement(0)};
+            world.progress.entitlements = {gift_entitlement(every_lesson)};
             world.progress.enrolled->has_left = true;
         },
         12, true, reason::entitled},
-    {"it does not begin before its time",
+    {"a gift opens nothing before it begins",
         [](world& world) {
             world.progress.entitlements = {gift_entitlement(12)};
             world.progress.entitlements[0].since = t0 + 1min;
         },
         12, false, reason::not_passed},
-    {"it closes when it ends",
+    {"a lesson closes when its gift ends",
         [](world& world) {
             world.progress.entitlements = {gift_entitlement(12, t0)};
-            world.held[12] = {true, t0 - 1h, false, true};
+            world.held[12] = held_by_purchase;
         },
         12, false, reason::not_passed},
-    {"but not before",
+    {"a lesson stays open until its gift ends",
         [](world& world) {
             world.progress.entitlements = {gift_entitlement(12, t0 + 1min)};
-            world.held[12] = {true, t0 - 1h, false, true};
+            world.held[12] = held_by_purchase;
         },
         12, true, reason::entitled},
     {"what was passed meanwhile stays open",
         [](world& world) {
-            world.held[12] = {true, t0 - 1h, false, true};
+            world.held[12] = held_by_purchase;
             pass_lesson(world, 12);
         },
         12, true, reason::passed},
     {"what something else had opened as well stays open",
-        [](world& world) { world.held[12] = {true, t0 - 1h, true, true}; }, 12, true, reason::stays_open},
+        [](world& world) {
+            world.held[12] = {.confirmed = true, .since = t0 - 1h, .is_permanent = true, .is_bought = true};
+        },
+        12, true, reason::stays_open},
     {"what a person opened as well stays open",
         [](world& world) {
-            world.held[12] = {true, t0 - 1h, false, true};
-            world.manual[12] = make_manual_decision(true);
+            world.held[12] = held_by_purchase;
+            world.manual[12] = manual_grant();
         },
         12, true, reason::granted_manually},
     {"a person closes what was bought",
         [](world& world) {
             world.progress.entitlements = {gift_entitlement(12)};
-            world.manual[12] = make_manual_decision(false);
+            world.manual[12] = manual_lock();
         },
         12, false, reason::locked_manually},
     {"the end of access closes what was bought",
         [](world& world) {
-            world.progress.entitlements = {gift_entitlement(0)};
+            world.progress.entitlements = {gift_entitlement(every_lesson)};
             world.course.access_until = t0;
         },
         12, false, reason::access_ended},
@@ -293,7 +296,7 @@ const std::vector<table_row> rule_cases{
             pass_lesson(world, 12);
         },
         12, true, reason::passed},
-    {"who joined before needs nothing",
+    {"a student who joined before the sale needs no purchase",
         [](world& world) {
             require_purchase_since(world, t0 - 50h);
             pass_lesson(world, 12);
@@ -303,19 +306,20 @@ const std::vector<table_row> rule_cases{
         [](world& world) {
             require_purchase_since(world);
             pass_lesson(world, 12);
-            world.progress.entitlements = {purchase_entitlement(0)};
+            world.progress.entitlements = {purchase_entitlement(every_lesson)};
         },
         12, true, reason::passed},
-    {"without a pass it stays closed",
+    {"a bought lesson stays closed without a pass",
         [](world& world) {
             require_purchase_since(world);
-            world.progress.entitlements = {purchase_entitlement(0)};
+            world.progress.entitlements = {purchase_entitlement(every_lesson)};
         },
         12, false, reason::not_passed},
-    {"a guest needs neither",
+    {"a gift opens a lesson of a paid course without a pass",
         [](world& world) {
             require_purchase_since(world);
-            world.progress.entitlements = {gift_entitlement(0), purchase_entitlement(0)};
+            world.progress.entitlements = {
+                gift_entitlement(every_lesson), purchase_entitlement(every_lesson)};
         },
         12, true, reason::entitled},
     {"theory that was bought follows a pass, though that lesson was not bought",
@@ -335,24 +339,24 @@ const std::vector<table_row> rule_cases{
     {"what was open before the sale stays open",
         [](world& world) {
             require_purchase_since(world);
-            world.held[12] = {true, t0 - 10h};
+            world.held[12] = held_permanently;
         },
         12, true, reason::stays_open},
     {"a changed rule closes nothing that was bought",
         [](world& world) {
             require_purchase_since(world);
             world.course.add_rule(courses::rule_scope::lesson, 12, courses::rule_kind::manual);
-            world.held[12] = {true, t0 - 1h, false, true};
-            world.progress.entitlements = {purchase_entitlement(0)};
+            world.held[12] = held_by_purchase;
+            world.progress.entitlements = {purchase_entitlement(every_lesson)};
         },
         12, true, reason::stays_open},
     {"a person opens without a purchase",
         [](world& world) {
             require_purchase_since(world);
-            world.manual[12] = make_manual_decision(true);
+            world.manual[12] = manual_grant();
         },
         12, true, reason::granted_manually},
-    {"who teaches has nothing to buy",
+    {"a teacher is not asked to buy",
         [](world& world) {
             require_purchase_since(world);
             world.progress.enrolled->is_teacher = true;
@@ -371,25 +375,25 @@ const std::vector<table_row> rule_cases{
     {"theory whose own purchase has ended does not hang on the bought lesson before it",
         [](world& world) {
             world.progress.entitlements = {gift_entitlement(13)};
-            world.held[21] = {true, t0 - 1h, false, true};
+            world.held[21] = held_by_purchase;
         },
         21, false, reason::previous_not_open},
-    {"what was lent closes when nothing holds it",
+    {"lessons held only by a purchase close when it has ended",
         [](world& world) {
-            world.held[13] = {true, t0 - 1h, false, true};
-            world.held[21] = {true, t0 - 1h, false, true};
+            world.held[13] = held_by_purchase;
+            world.held[21] = held_by_purchase;
         },
         21, false, reason::previous_not_open},
-    {"a lesson that has left the course does not come with it",
+    {"a gift of the course does not include a removed lesson",
         [](world& world) {
-            world.progress.entitlements = {gift_entitlement(0)};
+            world.progress.entitlements = {gift_entitlement(every_lesson)};
             world.course.lessons[1].is_removed = true;
         },
         12, false, reason::not_in_course},
-    {"one that was open before does not close for that",
+    {"a removed lesson that the gift had opened stays open",
         [](world& world) {
-            world.progress.entitlements = {gift_entitlement(0)};
-            world.held[12] = {true, t0 - 1h, false, true};
+            world.progress.entitlements = {gift_entitlement(every_lesson)};
+            world.held[12] = held_by_purchase;
             world.course.lessons[1].is_removed = true;
         },
         12, true, reason::entitled},
@@ -401,21 +405,21 @@ const std::vector<table_row> rule_cases{
             world.progress.enrolled->has_left = true;
         },
         12, false, reason::left_course},
-    {"not even what is open to everybody",
+    {"an always rule opens nothing to a student who has left",
         [](world& world) {
             world.course.add_rule(courses::rule_scope::course, sample_course_id, courses::rule_kind::always);
             world.progress.enrolled->has_left = true;
         },
         12, false, reason::left_course},
-    {"what was open stays open to them",
+    {"an open lesson stays open to a student who has left",
         [](world& world) {
-            world.held[12] = {true, t0 - 10h};
+            world.held[12] = held_permanently;
             world.progress.enrolled->has_left = true;
         },
         12, true, reason::stays_open},
-    {"a person may open more to them",
+    {"a manual grant opens a lesson to a student who has left",
         [](world& world) {
-            world.manual[12] = make_manual_decision(true);
+            world.manual[12] = manual_grant();
             world.progress.enrolled->has_left = true;
         },
         12, true, reason::granted_manually},
@@ -430,17 +434,17 @@ const std::vector<table_row> rule_cases{
     {"nothing is open after the end of access",
         [](world& world) {
             pass_lesson(world, 12);
-            world.held[12] = {true, t0 - 10h};
+            world.held[12] = held_permanently;
             world.course.access_until = t0;
         },
         12, false, reason::access_ended},
-    {"not even what a person opened",
+    {"the end of access also closes a manual grant",
         [](world& world) {
-            world.manual[12] = make_manual_decision(true);
+            world.manual[12] = manual_grant();
             world.course.access_until = t0 - 1h;
         },
         12, false, reason::access_ended},
-    {"an end to come changes nothing",
+    {"a future end of access changes nothing",
         [](world& world) {
             pass_lesson(world, 12);
             world.course.access_until = t0 + 1min;
@@ -504,7 +508,7 @@ TEST_CASE("the rules, case by case")
     }
 }
 
-TEST_CASE("a missing account is named only once the student's own step is done")
+TEST_CASE("a missing account is the reason only after the student has passed the lesson")
 {
     const auto course = make_sample_course().settings();
     const bool has_passed = GENERATE(false, true);

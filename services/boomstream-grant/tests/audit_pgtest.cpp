@@ -54,7 +54,7 @@ TEST_CASE("a dry run reports every difference and changes nothing")
         co_await wait_until_all_unlocked(world);
         inject_mismatches(world);
         const int before = world.stub.count_changes();
-        const auto id = co_await world.request_audit(true, 100);
+        const auto id = co_await world.request_audit(/*dry_run=*/true, /*max_repairs=*/100);
         co_await world.until("done", [&] { return audit_column_value(world, id, "state") == "done"; });
         CHECK(audit_column_value(world, id, "missing") == "1");
         CHECK(audit_column_value(world, id, "extra") == "1");
@@ -76,11 +76,11 @@ TEST_CASE("an audit repairs our buyers, ignores external ones, and issues nothin
 {
     world world;
     const auto users = set_up_course(world);
-    world.stub.shape = 1;
+    world.stub.nests_list_items = true;
     world.run_scenario([&]() -> async::task<void> {
         co_await wait_until_all_unlocked(world);
         inject_mismatches(world);
-        const auto id = co_await world.request_audit(false, 100);
+        const auto id = co_await world.request_audit(/*dry_run=*/false, /*max_repairs=*/100);
         co_await world.until("done", [&] { return audit_column_value(world, id, "state") == "done"; });
         CHECK(audit_column_value(world, id, "repaired") == "2");
         for (const auto& u : users)
@@ -96,7 +96,7 @@ TEST_CASE("an audit repairs our buyers, ignores external ones, and issues nothin
                   "b.state = 'live'") == 3);
 
         world.sql("update access.subscription_lists set next_at = now()");
-        const auto again = co_await world.request_audit(false, 100);
+        const auto again = co_await world.request_audit(/*dry_run=*/false, /*max_repairs=*/100);
         co_await world.until(
             "done again", [&] { return audit_column_value(world, again, "state") == "done"; });
         CHECK(audit_column_value(world, again, "missing || '/' || wrong_expiry_count || '/' || repaired") ==
@@ -113,7 +113,7 @@ TEST_CASE("repairs stop at the budget")
     world.run_scenario([&]() -> async::task<void> {
         co_await wait_until_all_unlocked(world);
         world.stub.buyers.clear();
-        const auto id = co_await world.request_audit(false, 2);
+        const auto id = co_await world.request_audit(/*dry_run=*/false, /*max_repairs=*/2);
         co_await world.until("done", [&] { return audit_column_value(world, id, "state") == "done"; });
         CHECK(audit_column_value(world, id, "missing") == "3");
         CHECK(audit_column_value(world, id, "repaired") == "2");
@@ -128,11 +128,11 @@ TEST_CASE("a deleted buyer that reappears is deleted again")
     const auto users = set_up_course(world);
     world.run_scenario([&]() -> async::task<void> {
         co_await wait_until_all_unlocked(world);
-        const auto request = co_await world.request_manual_change(users[0], 11, false);
+        const auto request = co_await world.request_manual_change(users[0], 11, /*is_grant=*/false);
         co_await world.until("revoked", [&] { return world.request_state(request) == "done"; });
         // As if Boomstream had lost the deletebuyer.
         world.stub.buyers["SUB11"]["111111110"].end = "2100-12-12 23:59:59";
-        const auto id = co_await world.request_audit(false, 10);
+        const auto id = co_await world.request_audit(/*dry_run=*/false, /*max_repairs=*/10);
         co_await world.until("done", [&] { return audit_column_value(world, id, "state") == "done"; });
         CHECK(audit_column_value(world, id, "extra || '/' || repaired") == "1/1");
         co_await world.until(
@@ -154,7 +154,7 @@ TEST_CASE("a shorter access than the course's is extended by the audit")
             "insert into accounts.student_expiries select user_id, course_id, ends_at from access.buyers"
             " where user_id = '" +
             base::to_string(users[0]) + "' limit 1");
-        const auto id = co_await world.request_audit(false, 10);
+        const auto id = co_await world.request_audit(/*dry_run=*/false, /*max_repairs=*/10);
         co_await world.until("done", [&] { return audit_column_value(world, id, "state") == "done"; });
         CHECK(audit_column_value(world, id, "wrong_expiry_count || '/' || repaired") == "2/2");
         co_await world.until("extended", [&] {
@@ -196,8 +196,8 @@ TEST_CASE("an extension whose outcome is unknown is retried")
     world.run_scenario([&]() -> async::task<void> {
         co_await wait_until_all_unlocked(world);
         world.stub.buyers["SUB11"]["111111111"].end = "2026-01-01 00:00:00";
-        world.stub.next = {failure_mode::bad_gateway_after};
-        const auto id = co_await world.request_audit(false, 10);
+        world.stub.next_faults = {failure_mode::bad_gateway_after};
+        const auto id = co_await world.request_audit(/*dry_run=*/false, /*max_repairs=*/10);
         co_await world.until("done", [&] { return audit_column_value(world, id, "state") == "done"; });
         co_await world.until("asked for", [&] { return world.stub.calls["updatebuyer"] == 1; });
         world.expire_call_claims();
@@ -222,7 +222,7 @@ TEST_CASE("a resumed audit has only its remaining budget")
     insert into access.audits (request_id, course_id, dry_run, max_repairs, actor, state, claimed_until,
         started_at, repaired, claim_count) values ('00000000-0000-7000-8000-000000000001', 247644, false, 3,
         'anna', 'running', now() - interval '1 second', now(), 2, 1))");
-        (void)co_await world.request_audit(true, 0); // wakes the loop
+        (void)co_await world.request_audit(/*dry_run=*/true, /*max_repairs=*/0); // wakes the loop
         co_await world.until("all", [&] {
             return world.query_number("select count(*) from access.v_audits where finished_at is not null") ==
                    2;
@@ -262,7 +262,7 @@ TEST_CASE("a deleted buyer that is to be added again is not deleted by the audit
     const auto users = set_up_course(world);
     world.run_scenario([&]() -> async::task<void> {
         co_await wait_until_all_unlocked(world);
-        const auto request = co_await world.request_manual_change(users[0], 11, false);
+        const auto request = co_await world.request_manual_change(users[0], 11, /*is_grant=*/false);
         co_await world.until("revoked", [&] { return world.request_state(request) == "done"; });
         // Still listed despite the confirmed deletion.
         world.stub.buyers["SUB11"]["111111110"].end = "2100-12-12 23:59:59";
@@ -272,7 +272,7 @@ TEST_CASE("a deleted buyer that is to be added again is not deleted by the audit
         ends_at, due_at) select gen_random_uuid(), user_id, course_id, subscription_code, boom_media,
       'pending', 'fresh', ends_at, now() + interval '1 hour' from access.buyers where state
       = 'gone')");
-        const auto id = co_await world.request_audit(false, 10);
+        const auto id = co_await world.request_audit(/*dry_run=*/false, /*max_repairs=*/10);
         co_await world.until("done", [&] { return audit_column_value(world, id, "state") == "done"; });
         CHECK(audit_column_value(world, id, "extra || '/' || repaired") == "1/0");
         CHECK(world.query_number("select count(*) from access.buyers where state = 'closing'") == 0);
@@ -305,7 +305,7 @@ TEST_CASE("an audit whose instance died is started again, and one that can't be 
         const auto unknown_course = base::new_uuid();
         world.sql("insert into access.audits (request_id, course_id, dry_run, max_repairs, actor) values ('" +
                   base::to_string(unknown_course) + "', 4711, true, 0, 'anna')");
-        (void)co_await world.request_audit(true, 0); // wakes the loop
+        (void)co_await world.request_audit(/*dry_run=*/true, /*max_repairs=*/0); // wakes the loop
         co_await world.until(
             "all",
             [&] {

@@ -33,6 +33,7 @@ listed_buyer make_listed_buyer(
     return buyer;
 }
 
+// A "!" after the kind marks a finding that the audit can repair.
 std::vector<std::string> finding_kinds(const std::vector<finding>& all)
 {
     std::vector<std::string> out;
@@ -59,13 +60,13 @@ TEST_CASE("a buyer missing at Boomstream is reported")
 
 TEST_CASE("a change in flight is not a difference")
 {
-    CHECK(compare_buyers({make_local_buyer("111111111", buyer_state::live, false),
+    CHECK(compare_buyers({make_local_buyer("111111111", buyer_state::live, /*is_settled=*/false),
                              make_local_buyer("222222222", buyer_state::requested),
                              make_local_buyer("333333333", buyer_state::closing)},
         {make_listed_buyer("222222222"), make_listed_buyer("333333333")})
             .empty());
-    CHECK(compare_buyers(
-        {make_local_buyer("111111111", buyer_state::gone, false)}, {make_listed_buyer("111111111")})
+    CHECK(compare_buyers({make_local_buyer("111111111", buyer_state::gone, /*is_settled=*/false)},
+        {make_listed_buyer("111111111")})
             .empty());
 }
 

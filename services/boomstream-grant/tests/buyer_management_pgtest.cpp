@@ -9,7 +9,7 @@ using namespace coursegate::boomstream_grant::test;
 
 namespace {
 
-constexpr auto orders = "boomstream-grant.requests";
+constexpr auto requests_queue = "boomstream-grant.requests";
 
 struct school : world
 {
@@ -38,7 +38,7 @@ struct school : world
     async::task<void> run_audit()
     {
         sql("update access.subscription_lists set next_at = now()");
-        const auto id = co_await request_audit(true, 0);
+        const auto id = co_await request_audit(/*dry_run=*/true, /*max_repairs=*/0);
         const std::function<bool()> done = [this, id] {
             return query_value("select state from access.v_audits where request_id = '" +
                                base::to_string(id) + "'") == "done";
@@ -46,6 +46,7 @@ struct school : world
         co_await until("compared", done);
     }
 
+    // With a lesson, this is the request of a stalled player to check its buyer. Without one, it asks for more devices.
     async::task<base::uuid> request_devices(std::optional<std::int64_t> lesson)
     {
         events::device_reset_requested event;
@@ -54,7 +55,7 @@ struct school : world
         event.course_id = course_id;
         event.lesson_id = lesson;
         event.actor = "anna";
-        co_await deliver(event, orders);
+        co_await deliver(event, requests_queue);
         co_return event.request_id;
     }
 
@@ -71,7 +72,7 @@ struct school : world
         }
         event.actor = "anna";
         event.reason = "was here before us";
-        co_await deliver(event, orders);
+        co_await deliver(event, requests_queue);
         co_return outcome_of(event.request_id);
     }
 
@@ -112,8 +113,8 @@ TEST_CASE("a reached device limit is detected by one check, and devices are adde
         CHECK(school.remote_buyer("111111111").recovery == "0");
         CHECK(school.stub.calls["updatebuyer"] == 0); // devices are never added automatically
 
-        const auto gift = co_await school.request_devices(std::nullopt);
-        co_await school.until("given", [&] { return school.outcome_of(gift) == "done"; });
+        const auto devices_request_id = co_await school.request_devices(std::nullopt);
+        co_await school.until("given", [&] { return school.outcome_of(devices_request_id) == "done"; });
         CHECK(school.remote_buyer("111111111").recovery == "20");
         CHECK(school.count_at_device_limit() == 0);
         CHECK(school.grant_states_of(school.ann, 11) == "confirmed");
@@ -121,7 +122,7 @@ TEST_CASE("a reached device limit is detected by one check, and devices are adde
     CHECK(school.stub.calls["updatebuyer"] == 1);
 }
 
-TEST_CASE("a page's own repair is backfill, and repeats a buyer's call once an hour")
+TEST_CASE("an automatic repair has backfill priority, and repeats a buyer's call at most once an hour")
 {
     school school;
     school.run_scenario([&]() -> async::task<void> {
@@ -141,7 +142,7 @@ TEST_CASE("a page's own repair is backfill, and repeats a buyer's call once an h
 TEST_CASE("a stalled player repeats its buyer's call once a minute, until a repeat has added devices")
 {
     school school;
-    const auto stall = [&](bool a_minute_later) -> async::task<void> {
+    const auto report_stalled_player = [&](bool a_minute_later) -> async::task<void> {
         if (a_minute_later)
             school.sql("update access.buyers set repeated_at = now() - interval '61 seconds'");
         const auto id = co_await school.request_devices(11);
@@ -151,15 +152,15 @@ TEST_CASE("a stalled player repeats its buyer's call once a minute, until a repe
     school.run_scenario([&]() -> async::task<void> {
         co_await school.unlock_lesson();
         school.stub.buyers["SUB11"].clear(); // as after a false "Success"
-        co_await stall(false);
-        co_await stall(false);
+        co_await report_stalled_player(/*a_minute_later=*/false);
+        co_await report_stalled_player(/*a_minute_later=*/false);
         CHECK(school.remote_buyer("111111111").added == 1);
         CHECK(school.query_number(reported) == 0);
 
         school.remote_buyer("111111111").recovery = "40";
-        co_await stall(true);
+        co_await report_stalled_player(/*a_minute_later=*/true);
         CHECK(school.query_number(reported) == 1);
-        co_await stall(true);
+        co_await report_stalled_player(/*a_minute_later=*/true);
         CHECK(school.remote_buyer("111111111").added == 2);
         CHECK(school.stub.calls["updatebuyer"] == 1);
     });
@@ -173,11 +174,11 @@ TEST_CASE("a lost call for more devices is retried")
         school.remote_buyer("111111111").recovery = "0";
         co_await school.run_audit();
         CHECK(school.count_at_device_limit() == 1);
-        school.stub.next = {failure_mode::truncated_before};
-        const auto gift = co_await school.request_devices(std::nullopt);
+        school.stub.next_faults = {failure_mode::truncated_before};
+        const auto devices_request_id = co_await school.request_devices(std::nullopt);
         co_await school.until("asked for", [&] { return school.stub.calls["updatebuyer"] == 1; });
         school.expire_call_claims();
-        co_await school.until("given", [&] { return school.outcome_of(gift) == "done"; });
+        co_await school.until("given", [&] { return school.outcome_of(devices_request_id) == "done"; });
         CHECK(school.remote_buyer("111111111").recovery == "20");
     });
     CHECK(school.stub.calls["updatebuyer"] == 2);
@@ -240,7 +241,7 @@ TEST_CASE("pausing writes loses and fails nothing, and queued calls resume in or
         co_await school.record_and_deliver_pass(105, 11); // a new pass does not jump the queue
         co_await school.until(
             "all open", [&] { return school.count_events("grant_issued") == 5 && school.is_idle(); });
-        CHECK(school.stub.changed == codes);
+        CHECK(school.stub.changed_codes == codes);
     });
 }
 
@@ -265,8 +266,8 @@ TEST_CASE("an external buyer is listed and left unchanged until it is imported")
         CHECK(school.stub.has_buyer("SUB11", "111111111"));
         CHECK(school.decision_reason(school.ann, 11) == "stays_open");
 
-        const auto left = co_await school.request_import(events::buyer_resolution::leave);
-        CHECK(left == "done");
+        const auto leave_outcome = co_await school.request_import(events::buyer_resolution::leave);
+        CHECK(leave_outcome == "done");
         CHECK(school.query_value("select kind from access.v_audit_findings") == "(none)");
         CHECK(school.stub.has_buyer("SUB11", "888888888"));
         co_await school.run_audit(); // and it is not reported again
@@ -281,8 +282,8 @@ TEST_CASE("a buyer imported under the rules is deleted if no rule grants access"
     school.remote_buyer("777777777").email = school.email_of(school.ann);
     school.run_scenario([&]() -> async::task<void> {
         co_await school.run_audit();
-        const auto taken = co_await school.request_import(events::buyer_resolution::rules);
-        CHECK(taken == "done");
+        const auto rules_outcome = co_await school.request_import(events::buyer_resolution::rules);
+        CHECK(rules_outcome == "done");
         co_await school.until(
             "closed", [&] { return school.stub.count_buyers("SUB11") == 0 && school.is_idle(); });
         CHECK(school.decision_reason(school.ann, 11) == "not_passed");
@@ -309,7 +310,7 @@ TEST_CASE("a deleted subscription is reported as long as the course uses it")
     school school;
     school.run_scenario([&]() -> async::task<void> {
         co_await school.unlock_lesson();
-        school.stub.next_lists = {failure_mode::not_found};
+        school.stub.next_list_faults = {failure_mode::not_found};
         co_await school.run_audit();
         CHECK(school.query_value("select kind || ' ' || subscription_code from access.v_audit_findings") ==
               "subscription_gone SUB11");
@@ -323,7 +324,7 @@ TEST_CASE("a deleted subscription is reported as long as the course uses it")
         CHECK(school.query_value("select kind from access.v_audit_findings") == "(none)");
 
         // Nor is it reported once the videos and the students have moved to another one.
-        school.stub.next_lists = {failure_mode::not_found};
+        school.stub.next_list_faults = {failure_mode::not_found};
         co_await school.run_audit();
         CHECK(school.query_value("select kind from access.v_audit_findings") == "subscription_gone");
         for (const std::string table : {"catalog.lesson_media", "access.grants"})
@@ -347,7 +348,7 @@ TEST_CASE("lost buyers are reported until an audit finds them all")
             "open", [&] { return school.stub.count_buyers("SUB11") == 2 && school.is_idle(); });
         const auto provider_buyers = school.stub.buyers["SUB11"];
         school.stub.buyers["SUB11"].clear();
-        co_await school.request_audit(false, 1);
+        co_await school.request_audit(/*dry_run=*/false, /*max_repairs=*/1);
         co_await school.until("one is left", [&] {
             return school.query_value("select kind || ' ' || buyers from access.v_audit_findings") ==
                        "buyers_missing 1" &&
@@ -367,7 +368,7 @@ TEST_CASE("a buyer that is lost again after its repair is reported until an audi
     };
     const auto lose_and_repair = [&]() -> async::task<void> {
         school.stub.buyers["SUB11"].clear();
-        co_await school.request_audit(false, 10);
+        co_await school.request_audit(/*dry_run=*/false, /*max_repairs=*/10);
         co_await school.until(
             "repaired", [&] { return school.stub.count_buyers("SUB11") == 1 && school.is_idle(); });
     };

@@ -55,7 +55,7 @@ TEST_CASE("a course gets every second call while another course has an older bac
     const bool is_backfill = GENERATE(true, false);
     backlog_world world(is_backfill);
     world.add_course(7);
-    world.add_lesson(71, 2, 7);
+    world.add_lesson(71, /*tasks=*/2, 7);
     world.attach_video(71, "MEDIA012", "SUB12", 1, 7);
     for (int student = 201; student <= 203; ++student) {
         world.add_user(student, std::to_string(100'000'000 + student));
@@ -73,15 +73,15 @@ TEST_CASE("a course gets every second call while another course has an older bac
 TEST_CASE("a student who waits at a lesson goes before the backlog, even with an old pass", "[queue]")
 {
     const bool is_planned = GENERATE(true, false);
-    backlog_world world(false);
+    backlog_world world(/*is_backfill=*/false);
     events::device_reset_requested event;
     event.request_id = base::new_uuid();
     event.user_id = world.add_user(201);
     event.course_id = course_id;
     event.lesson_id = 12;
     event.actor = "anna";
-    world.write_pass(201, 12, true);
-    world.write_pass(201, 13, true);
+    world.write_pass(201, 12, /*backfill=*/true);
+    world.write_pass(201, 13, /*backfill=*/true);
     if (is_planned)
         world.mark_all_dirty();
     world.record_request(events::wrap("test", event));
@@ -99,7 +99,8 @@ TEST_CASE("a student who waits at a lesson goes before the backlog, even with an
           "backfill");
 }
 
-TEST_CASE("students are taken by rank and then by time, and a mark only moves a student up", "[queue]")
+TEST_CASE(
+    "students are reconciled by rank and then by time, and a second mark can only raise the rank", "[queue]")
 {
     world world;
     add_small_course(world);
@@ -149,7 +150,7 @@ TEST_CASE("an idle fresh queue leaves its permits to the backfill with one datab
     add_small_course(world);
     events::account_linked event;
     event.user_id = world.add_user(101);
-    world.write_pass(101, 11, true);
+    world.write_pass(101, 11, /*backfill=*/true);
     // Each round lasts long enough for the other queue to start its next round meanwhile.
     world.sql(R"(
     create function access.delay() returns trigger language plpgsql

@@ -22,7 +22,7 @@ struct shop : world
         add_lesson(12);
         attach_video(11, "MEDIA011", "SUB11");
         attach_video(12, "MEDIA012", "SUB12");
-        anna = add_user(0);
+        anna = add_user(no_stepik_id);
         sql(R"(
     create schema shop;
     create table shop.v_entitlements (user_id uuid, course_id bigint, lesson_id bigint,
@@ -51,7 +51,7 @@ struct shop : world
         co_await deliver(event);
     }
 
-    // "null": the whole course.
+    // `lesson` is an SQL value: a lesson ID, or "null" for the whole course.
     async::task<void> buy(std::string lesson, bool follows_unlock_rules = false)
     {
         sql("insert into shop.v_entitlements (user_id, course_id, lesson_id, source, follows_unlock_rules)"
@@ -60,7 +60,7 @@ struct shop : world
             "', " + (follows_unlock_rules ? "true" : "false") + ")");
         co_await publish_change();
     }
-    // For buyers only, who joined so many days ago or later; 0: for everybody.
+    // Students who joined within the last `days` days must buy the course. With 0, nobody must.
     async::task<void> require_purchase(int days, const std::string& free_lessons = "{}")
     {
         sql("delete from shop.v_reserved_courses; insert into shop.v_reserved_courses select " +
@@ -89,8 +89,8 @@ TEST_CASE(
     shop.run_scenario([&]() -> async::task<void> {
         co_await shop.buy("11");
         co_await shop.wait_for_grant_state(shop.anna, 11, "confirmed");
-        CHECK(shop.query_value("select cause || priority || entitled_by from access.v_grants") ==
-              "entitledfreshshop");
+        CHECK(shop.query_value("select concat_ws(' ', cause, priority, entitled_by) from access.v_grants") ==
+              "entitled fresh shop");
         CHECK(shop.decision_reason(shop.anna, 11) == "entitled");
         CHECK(shop.grant_states_of(shop.anna, 12) == "(none)");
 
@@ -140,12 +140,12 @@ TEST_CASE("a lesson passed or granted manually during a purchase stays unlocked 
         co_await shop.wait_for_grant_state(shop.anna, 11, "confirmed");
         co_await shop.wait_for_grant_state(shop.anna, 12, "confirmed");
         co_await shop.record_and_deliver_pass(101, 11);
-        co_await shop.request_manual_change(shop.anna, 12, true);
+        co_await shop.request_manual_change(shop.anna, 12, /*is_grant=*/true);
         co_await shop.until("they are the student's own", [&] {
             return shop.query_number("select count(*) from access.v_grants where entitled_by is null") == 2;
         });
         co_await shop.revoke_purchase();
-        co_await shop.until("quiet", [&] { return shop.is_idle(); });
+        co_await shop.until("no work is left", [&] { return shop.is_idle(); });
         CHECK(shop.grant_states_of(shop.anna, 11) == "confirmed");
         CHECK(shop.grant_states_of(shop.anna, 12) == "confirmed");
         CHECK(shop.query_value("select string_agg(cause, ' ' order by lesson_id) from access.v_grants") ==
@@ -167,13 +167,13 @@ TEST_CASE("in a paid course a pass unlocks a purchased lesson while the purchase
         CHECK(shop.decision_reason(shop.anna, 12) == "not_passed"); // it is free
         CHECK(shop.grant_states_of(shop.anna, 11) == "(none)");
 
-        co_await shop.buy("null", true);
+        co_await shop.buy("null", /*follows_unlock_rules=*/true);
         co_await shop.wait_for_grant_state(shop.anna, 11, "confirmed");
         CHECK(shop.decision_reason(shop.anna, 11) == "passed");
-        CHECK(shop.query_value("select cause || priority || entitled_by from access.v_grants") ==
-              "on_passfreshshop");
+        CHECK(shop.query_value("select concat_ws(' ', cause, priority, entitled_by) from access.v_grants") ==
+              "on_pass fresh shop");
         CHECK(shop.decision_reason(shop.anna, 12) == "not_passed");
-        co_await shop.request_manual_change(shop.anna, 12, true);
+        co_await shop.request_manual_change(shop.anna, 12, /*is_grant=*/true);
         co_await shop.wait_for_grant_state(shop.anna, 12, "confirmed");
 
         co_await shop.revoke_purchase();
@@ -184,7 +184,7 @@ TEST_CASE("in a paid course a pass unlocks a purchased lesson while the purchase
         co_await shop.require_purchase(0);
         co_await shop.wait_for_grant_state(shop.anna, 11, "confirmed");
         co_await shop.require_purchase(3);
-        co_await shop.until("quiet", [&] { return shop.is_idle(); });
+        co_await shop.until("no work is left", [&] { return shop.is_idle(); });
         CHECK(shop.grant_states_of(shop.anna, 11) == "confirmed"); // what is unlocked stays unlocked
         co_await shop.require_purchase(1);
         co_await shop.record_and_deliver_pass(101, 12);
@@ -248,7 +248,7 @@ TEST_CASE("grants survive the removal of their entitling slice, which controls t
         co_await shop.wait_for_grant_state(shop.anna, 11, "confirmed");
         shop.unregister_shop_view();
         co_await shop.publish_change();
-        co_await shop.until("quiet", [&] { return shop.is_idle(); });
+        co_await shop.until("no work is left", [&] { return shop.is_idle(); });
         CHECK(shop.grant_states_of(shop.anna, 11) == "confirmed");
         CHECK(shop.decision_reason(shop.anna, 11) == "stays_open");
 

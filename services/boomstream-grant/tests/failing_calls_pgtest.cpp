@@ -32,7 +32,7 @@ struct failing_world : world
         });
     }
 
-    async::task<void> expect_fault_until_recovery(std::string kind, std::string when_recovered)
+    async::task<void> expect_fault_until_recovery(std::string kind, std::string recovered_condition)
     {
         co_await retry_until("failures + unsent_count >= 2 and failing_since is not null");
         CHECK(problem_kinds().empty());
@@ -43,8 +43,8 @@ struct failing_world : world
         CHECK(query_number(
                   "select count(*) from (select detail from access.v_problems where people = 1"
                   " union all select error from catalog.waiting_students) reported where detail <> ''") == 1);
-        stub.next.clear();
-        co_await retry_until(when_recovered);
+        stub.next_faults.clear();
+        co_await retry_until(recovered_condition);
         CHECK(problem_kinds().empty());
     }
 
@@ -58,11 +58,11 @@ TEST_CASE_METHOD(failing_world,
 {
     const auto response = GENERATE(failure_mode::refuse_failed, failure_mode::truncated_before);
     run_scenario([&]() -> async::task<void> {
-        stub.next.assign(1000, response);
+        stub.next_faults.assign(1000, response);
         co_await record_and_deliver_pass(101, 11);
         co_await expect_fault_until_recovery("videos_waiting", "state = 'live'");
-        stub.next.assign(1000, response);
-        co_await request_manual_change(anna, 11, false);
+        stub.next_faults.assign(1000, response);
+        co_await request_manual_change(anna, 11, /*is_grant=*/false);
         co_await expect_fault_until_recovery("revocations_failing", "state = 'gone'");
     });
 }
@@ -79,32 +79,33 @@ TEST_CASE_METHOD(failing_world,
     });
     CHECK(problem_kinds() == "writes_paused");
     sql("delete from accounts.boomstream_pause");
-    const auto judge = [&](const std::string& change) {
+    // Runs the SQL, and returns the waiting student's state, followed by the kind of problem if there is one.
+    const auto waiting_after = [&](const std::string& change) {
         sql(change);
         return query_value(
             "select coalesce(string_agg(concat_ws(' ', state, kind), ', '), '') from catalog.waiting_students");
     };
-    const auto judge_call = [&](const std::string& columns) {
+    const auto waiting_with_call = [&](const std::string& columns) {
         sql("update access.buyers set state = 'pending', due_at = now(), request_deadline = null, failures = 0,"
             " unsent_count = 0, reason = null, hash_ciphertext = 'x' where subscription_code = 'SUB11'");
-        return judge("update access.buyers set " + columns + " where subscription_code = 'SUB11'");
+        return waiting_after("update access.buyers set " + columns + " where subscription_code = 'SUB11'");
     };
-    CHECK(judge("update access.grants set queued_at = now() - interval '4 minutes'") == "new");
-    CHECK(judge_call("failures = 1, reason = 'Buyer limit exceeded'") == "new plan_limit");
+    CHECK(waiting_after("update access.grants set queued_at = now() - interval '4 minutes'") == "new");
+    CHECK(waiting_with_call("failures = 1, reason = 'Buyer limit exceeded'") == "new plan_limit");
     sql("update access.grants set queued_at = now() - interval '6 minutes'");
-    CHECK(judge_call("priority = 'backfill'") == "queued");
+    CHECK(waiting_with_call("priority = 'backfill'") == "queued");
     const std::string in_flight = "state = 'requested', due_at = null, request_deadline = now() ";
-    CHECK(judge_call(in_flight + "+ interval '1 minute'") == "queued");
+    CHECK(waiting_with_call(in_flight + "+ interval '1 minute'") == "queued");
     for (const auto& columns : std::vector<std::string>{"failures = 1", "unsent_count = 1", "due_at = null",
              "state = 'gone'", in_flight + "- interval '1 second'"})
     {
         INFO(columns);
-        CHECK(judge_call(columns) == "overdue videos_waiting");
+        CHECK(waiting_with_call(columns) == "overdue videos_waiting");
     }
     sql("update access.buyers set settled_at = now() - interval '6 minutes'");
-    CHECK(judge_call("priority = 'backfill'") == "overdue videos_waiting");
-    CHECK(judge("update access.provider_health set ok = false") == "overdue boomstream");
-    CHECK(judge("update catalog.courses set access_until = now()").empty());
+    CHECK(waiting_with_call("priority = 'backfill'") == "overdue videos_waiting");
+    CHECK(waiting_after("update access.provider_health set ok = false") == "overdue boomstream");
+    CHECK(waiting_after("update catalog.courses set access_until = now()").empty());
 }
 
 TEST_CASE_METHOD(failing_world, "a pass whose event was lost is a problem", "[failing]")

@@ -41,8 +41,9 @@ namespace coursegate::boomstream_grant::test {
 using namespace std::chrono_literals;
 
 inline constexpr std::int64_t course_id = 247644;
+inline constexpr std::int64_t no_stepik_id = 0;
 
-// One process: its own connections, its own workers.
+// One instance of the daemon, with its own connections and workers.
 struct instance
 {
     instance(async::executor ex, const db::settings& db, const base::keyring& keys, const std::string& url,
@@ -209,8 +210,8 @@ public:
             "excluded.days");
     }
 
-    // An account created yesterday. No Stepik ID: 0. `code` is the test's label for the student's code at Boomstream;
-    // empty: a deleted account, which has none.
+    // Adds an account created yesterday, and enrolls it if it has a Stepik ID. `code` is the test's label for the
+    // student's code at Boomstream. An empty `code` adds a deleted account, which has no code.
     base::uuid add_user(std::int64_t stepik_id, const std::string& code = "123456789")
     {
         static constexpr db::statement insert{"test.insert", R"(
@@ -220,7 +221,7 @@ public:
         const auto row = base::to_string(id);
         owner().transact(
             [&](db::transaction& tx) { tx.exec(insert, id, row + "@example.org", stepik_id, code.empty()); });
-        if (stepik_id != 0)
+        if (stepik_id != no_stepik_id)
             enrol(stepik_id);
         if (!code.empty())
             stub.labels[row + "@example.org"] = code;
@@ -515,7 +516,7 @@ public:
     stub_boomstream stub;
     std::optional<std::string> boomstream_url; // used instead of the stub
     std::optional<int> connections;            // of each instance
-    std::string repair_reason;                 // of the recorded requests for devices
+    std::string repair_reason;                 // record_request() stores it as the reason of a device request
     worker_settings settings;
     int circuit_after = 1000; // the circuit breaker of libs/http would interfere with fault injection
     std::vector<std::unique_ptr<instance>> daemons;

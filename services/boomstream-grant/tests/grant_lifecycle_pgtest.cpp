@@ -17,7 +17,7 @@ TEST_CASE("a pass becomes one confirmed grant, with its timestamps and one event
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
         const auto e = world::pass_event(101, 11);
         co_await world.deliver(e, "boomstream-grant.passes"); // redelivered
-        co_await world.until("quiet", [&] { return world.is_idle(); });
+        co_await world.until("no work is left", [&] { return world.is_idle(); });
     });
     CHECK(world.stub.calls["addbuyer"] == 1);
     CHECK(world.stub.has_buyer("SUB11", "123456789"));
@@ -83,7 +83,8 @@ TEST_CASE("a student without an account is granted as soon as there is one")
         co_await world.deliver(e);
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
         // The pass is older than the account.
-        CHECK(world.query_value("select cause || priority from access.v_grants") == "backfillbackfill");
+        CHECK(
+            world.query_value("select cause || ' ' || priority from access.v_grants") == "backfill backfill");
     });
 }
 
@@ -91,12 +92,12 @@ TEST_CASE("an account that is linked later is granted what was passed before")
 {
     world world;
     add_small_course(world);
-    const auto anna = world.add_user(0);
+    const auto anna = world.add_user(no_stepik_id);
     world.run_scenario([&]() -> async::task<void> {
         events::account_linked event;
         event.user_id = anna;
         co_await world.deliver(event);
-        co_await world.until("looked at", [&] {
+        co_await world.until("reconciled", [&] {
             return world.query_number("select count(*) from access.students") == 1 && world.is_idle();
         });
         co_await world.record_and_deliver_pass(101, 11);
@@ -171,7 +172,7 @@ TEST_CASE("a lesson that moves to another subscription stays unlocked, and its f
     CHECK(world.count_events("grant_revoked") == 0); // the student has lost no access
 }
 
-TEST_CASE("no subscription and a deleted account are reasons too")
+TEST_CASE("a missing subscription or a deleted account is recorded as the reason for having no grant")
 {
     world world;
     world.add_course(course_id, "");
@@ -227,9 +228,9 @@ TEST_CASE("two instances never make one call twice")
                            students * 4;
                 },
                 30s);
-            co_await world.until("quiet", [&] { return world.is_idle(); });
+            co_await world.until("no work is left", [&] { return world.is_idle(); });
         },
-        2);
+        /*instances=*/2);
     CHECK(world.stub.calls["addbuyer"] == students * 3); // 13 and 14 share
     for (const auto& [location, times] : world.stub.added)
         CHECK(times == 1);
@@ -276,7 +277,8 @@ TEST_CASE("after_days unlocks on its day")
                   "update access.students set recheck_at = now()");
         co_await enqueue_due_students(world.daemons[0]->context);
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
-        CHECK(world.query_value("select cause || priority from access.v_grants") == "after_daysfresh");
+        CHECK(
+            world.query_value("select cause || ' ' || priority from access.v_grants") == "after_days fresh");
         CHECK(world.query_number("select count(*) from access.students where recheck_at is null") == 1);
     });
 }
@@ -312,7 +314,7 @@ TEST_CASE("one subscription in two courses: each course's grant is confirmed, wi
     world.add_course();
     world.add_course(other);
     world.add_lesson(11);
-    world.add_lesson(21, 2, other);
+    world.add_lesson(21, /*tasks=*/2, other);
     world.attach_video(11, "MEDIA011", "SHARED");
     world.attach_video(21, "MEDIA021", "SHARED", 1, other);
     world.stub.videos = {{"MEDIA011", {}}, {"MEDIA021", {}}};
@@ -334,7 +336,7 @@ TEST_CASE("one subscription in two courses: each course's grant is confirmed, wi
         CHECK(world.query_number("select count(*) from access.buyers where state <> 'gone'") == 1);
 
         // Closing one of them keeps the buyer for the other, whose key is then used.
-        const auto request = co_await world.request_manual_change(anna, 11, false);
+        const auto request = co_await world.request_manual_change(anna, 11, /*is_grant=*/false);
         co_await world.until("answer", [&] { return world.request_state(request) == "done"; });
         CHECK(world.grant_states_of(anna, 21) == "confirmed");
         CHECK(world.query_number("select course_id from access.buyers") == other);
@@ -354,18 +356,18 @@ TEST_CASE("fresh passes go before a backlog", "[slow]")
     constexpr int backlog = 100;
     for (int i = 0; i < backlog; ++i) {
         world.add_user(1000 + i, std::to_string(200000000 + i));
-        world.write_pass(1000 + i, 11, true);
+        world.write_pass(1000 + i, 11, /*backfill=*/true);
     }
     const auto anna = world.add_user(101, "111111111");
     world.run_scenario([&]() -> async::task<void> {
         for (int i = 0; i < backlog; ++i) {
-            auto e = world::pass_event(1000 + i, 11, true);
+            auto e = world::pass_event(1000 + i, 11, /*backfill=*/true);
             co_await world.deliver(e, "boomstream-grant.passes");
         }
         co_await world.until("the backlog drains", [&] { return world.stub.calls["addbuyer"] >= 5; });
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
-        co_await world.until("all are named and looked at",
+        co_await world.until("every student has a grant",
             [&] { return world.query_number("select count(*) from access.grants") == backlog + 1; });
         // In one statement, since the backlog drains meanwhile.
         CHECK(world.query_number(
@@ -401,7 +403,7 @@ TEST_CASE("the rate of calls is shared by all instances")
             const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
             CHECK(took.count() > 1.2); // 30 calls at 20 a second, a few of them at once
         },
-        2);
+        /*instances=*/2);
     CHECK(world.stub.calls["addbuyer"] == 30);
 }
 
@@ -452,13 +454,13 @@ TEST_CASE("no code or key is stored in plain text in the slice")
     world world;
     add_small_course(world);
     const auto anna = world.add_user(101);
-    world.stub.next = {failure_mode::refuse_failed, failure_mode::bad_gateway_after};
+    world.stub.next_faults = {failure_mode::refuse_failed, failure_mode::bad_gateway_after};
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.until("the second call", [&] { return world.stub.calls["addbuyer"] == 2; });
         world.expire_call_claims();
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
-        (void)co_await world.request_manual_change(anna, 11, false);
+        (void)co_await world.request_manual_change(anna, 11, /*is_grant=*/false);
         co_await world.wait_for_grant_state(anna, 11, "revoked");
     });
     for (const auto* table :

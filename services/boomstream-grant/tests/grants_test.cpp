@@ -24,15 +24,16 @@ TEST_CASE("the backoff after a call that was not sent doubles up to half a minut
 
 TEST_CASE("a rejected key is distinguished from a rejected student")
 {
-    for (const auto* names : {"Invalid API key", "Unauthorized", "Application not found", "Access denied"}) {
-        CAPTURE(names);
-        CHECK(is_api_key_error(names));
-        CHECK_FALSE(needs_manual_fix(names));
+    for (const auto* message : {"Invalid API key", "Unauthorized", "Application not found", "Access denied"})
+    {
+        CAPTURE(message);
+        CHECK(is_api_key_error(message));
+        CHECK_FALSE(needs_manual_fix(message));
     }
-    for (const auto* names : {"Media not found", "Subscription NOT FOUND"}) {
-        CAPTURE(names);
-        CHECK_FALSE(is_api_key_error(names));
-        CHECK(needs_manual_fix(names));
+    for (const auto* message : {"Media not found", "Subscription NOT FOUND"}) {
+        CAPTURE(message);
+        CHECK_FALSE(is_api_key_error(message));
+        CHECK(needs_manual_fix(message));
     }
     CHECK_FALSE(is_api_key_error("Something went wrong"));
     CHECK_FALSE(needs_manual_fix("Something went wrong"));

@@ -78,11 +78,11 @@ TEST_CASE_METHOD(cohort_world, "bulk work yields to a single pass", "[isolation]
     mark_cohort_dirty();
     run_scenario([&]() -> async::task<void> {
         co_await until("an empty queue", [&] { return is_idle(); });
-        stub.next = {failure_mode::late}; // holds the only slot until the pass is queued
+        stub.next_faults = {failure_mode::late}; // holds the only slot until the pass is queued
         sql(work.second);
         mark_cohort_dirty();
         co_await until("a backlog",
-            [&] { return stub.next.empty() && count_buyers("due_at <= now()") == cohort_size - 1; });
+            [&] { return stub.next_faults.empty() && count_buyers("due_at <= now()") == cohort_size - 1; });
         co_await record_and_deliver_pass(120, 12);
         co_await wait_for_grant_state(cohort.back(), 12, "pending");
         stub.release.set();
@@ -125,7 +125,7 @@ TEST_CASE_METHOD(
     circuit_after = http::client_settings().circuit_after;
     set_api_key("failing-key");
     add_course(7);
-    add_lesson(71, 2, 7);
+    add_lesson(71, /*tasks=*/2, 7);
     attach_video(71, "MEDIA071", "SUB71", 1, 7);
     int failed_calls = 0;
     bool is_over = false;
@@ -141,7 +141,7 @@ TEST_CASE_METHOD(
     mark_cohort_dirty();
     run_scenario([&]() -> async::task<void> {
         co_await until("a failed call", [&] { return failed_calls > 0; });
-        co_await request_audit(true, 0);   // calls outside the queues count too
+        co_await request_audit(/*dry_run=*/true, /*max_repairs=*/0); // calls outside the queues count too
         co_await async::sleep_for(2500ms); // takes time: enough failures to open the circuit
         const auto anna = add_user(201);
         write_pass(201, 71);

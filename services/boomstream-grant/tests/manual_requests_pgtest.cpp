@@ -68,7 +68,7 @@ TEST_CASE("revoking one of two lessons keeps the buyer they share; revoking both
         co_await world.record_and_deliver_pass(101, 13);
         co_await world.record_and_deliver_pass(101, 14);
         co_await world.until("open", [&] { return world.count_events("grant_issued") == 2; });
-        const auto first = co_await world.request_manual_change(anna, 13, false);
+        const auto first = co_await world.request_manual_change(anna, 13, /*is_grant=*/false);
         co_await world.wait_for_grant_state(anna, 13, "revoked");
         co_await world.until("answer", [&] { return world.request_state(first) == "done"; });
         CHECK(world.grant_states_of(anna, 14) == "confirmed");
@@ -82,7 +82,7 @@ TEST_CASE("revoking one of two lessons keeps the buyer they share; revoking both
                   "select revoked_by || ': ' || revoke_reason from access.v_grants where lesson_id = 13") ==
               "anna: refund");
 
-        const auto second = co_await world.request_manual_change(anna, 14, false);
+        const auto second = co_await world.request_manual_change(anna, 14, /*is_grant=*/false);
         co_await world.until("answer", [&] { return world.request_state(second) == "done"; });
         CHECK(world.grant_states_of(anna, 14) == "revoked");
         CHECK(world.stub.count_buyers("SBXGROUP") == 0);
@@ -101,7 +101,7 @@ TEST_CASE("revoking one of two lessons keeps the buyer they share; revoking both
         CHECK(world.decision_reason(anna, 13) == "locked_manually");
 
         // Only a new manual grant does.
-        const auto third = co_await world.request_manual_change(anna, 13, true);
+        const auto third = co_await world.request_manual_change(anna, 13, /*is_grant=*/true);
         co_await world.wait_for_grant_state(anna, 13, "confirmed");
         co_await world.until("answer", [&] { return world.request_state(third) == "done"; });
         CHECK(world.query_value("select cause from access.v_grants where lesson_id = 13") == "manual");
@@ -118,8 +118,8 @@ TEST_CASE("a revoke is done when Boomstream has confirmed it, and says pending b
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
-        world.stub.next = {failure_mode::refuse_failed};
-        const auto request = co_await world.request_manual_change(anna, 11, false);
+        world.stub.next_faults = {failure_mode::refuse_failed};
+        const auto request = co_await world.request_manual_change(anna, 11, /*is_grant=*/false);
         co_await world.until(
             "closing", [&] { return world.query_value("select closing from access.grants") == "t"; });
         CHECK(world.count_events("grant_revoked") == 0);
@@ -139,10 +139,10 @@ TEST_CASE("granting again while the buyer is being deleted does not delete the n
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
         world.stub.latency = 300ms;
-        world.stub.next = {failure_mode::refuse_failed};
-        (void)co_await world.request_manual_change(anna, 11, false);
+        world.stub.next_faults = {failure_mode::refuse_failed};
+        (void)co_await world.request_manual_change(anna, 11, /*is_grant=*/false);
         co_await world.until("asked to delete", [&] { return world.stub.calls["deletebuyer"] == 1; });
-        const auto request = co_await world.request_manual_change(anna, 11, true);
+        const auto request = co_await world.request_manual_change(anna, 11, /*is_grant=*/true);
         co_await world.until(
             "granted again", [&] { return world.request_state(request) == "done" && world.is_idle(); });
         CHECK(world.grant_states_of(anna, 11) == "confirmed");
@@ -157,10 +157,10 @@ TEST_CASE("a lesson closed before it was passed stays closed")
     add_small_course(world);
     const auto anna = world.add_user(101);
     world.run_scenario([&]() -> async::task<void> {
-        const auto request = co_await world.request_manual_change(anna, 11, false);
+        const auto request = co_await world.request_manual_change(anna, 11, /*is_grant=*/false);
         co_await world.until("answer", [&] { return world.request_state(request) == "done"; });
         co_await world.record_and_deliver_pass(101, 11);
-        co_await world.until("quiet", [&] { return world.is_idle(); });
+        co_await world.until("no work is left", [&] { return world.is_idle(); });
         CHECK(world.decision_reason(anna, 11) == "locked_manually");
         CHECK(world.grant_states_of(anna, 11) == "(none)");
     });
@@ -199,7 +199,7 @@ TEST_CASE("the later of two requests wins, in any arrival order")
             return world.request_state(close.request_id) == "refused" &&
                    world.request_state(open.request_id) == "done";
         });
-        co_await world.until("quiet", [&] { return world.is_idle(); });
+        co_await world.until("no work is left", [&] { return world.is_idle(); });
         CHECK(world.grant_states_of(anna, 11) == "confirmed");
     });
     CHECK(world.query_number("select count(*) from access.requests") == 2);
@@ -235,9 +235,9 @@ TEST_CASE("a request with a missing prerequisite has fresh priority for a minute
     world.add_lesson(11);
     const auto anna = world.add_user(101);
     world.run_scenario([&]() -> async::task<void> {
-        const auto request = co_await world.request_manual_change(anna, 11, true);
+        const auto request = co_await world.request_manual_change(anna, 11, /*is_grant=*/true);
         co_await world.until(
-            "looked at", [&] { return world.decision_reason(anna, 11) == "no_video" && world.is_idle(); });
+            "reconciled", [&] { return world.decision_reason(anna, 11) == "no_video" && world.is_idle(); });
         CHECK(world.request_state(request) == "pending");
         co_await world.daemons[0]->runner.stop(); // no worker takes the dirty mark
         world.sql("update access.requests set at = now() - interval '20 seconds'");

@@ -1,4 +1,4 @@
-// A paused or archived course unlocks nothing new, and cares for what it has unlocked.
+// A paused or archived course unlocks nothing new, but keeps its unlocked videos playing.
 #include "fixture.hpp"
 
 #include "handlers/probes/provider_probes.hpp"

@@ -19,7 +19,7 @@ struct one_lesson
     std::optional<authored_course> other_course;
     student_record anna;
 
-    explicit one_lesson(courses::rule_kind rule, call_priority named)
+    explicit one_lesson(courses::rule_kind rule, call_priority marked_priority)
     {
         course.add_lesson(11, 1, 2);
         course.add_part(11, "MEDIA011", "SUB11");
@@ -31,7 +31,7 @@ struct one_lesson
         anna.account.has_code = true;
         anna.account.boom_code_version = 1;
         anna.account.linked_at = now - std::chrono::hours(24 * 20);
-        anna.priority = named;
+        anna.priority = marked_priority;
         enrollment e;
         e.joined_at = e.seen_at = now - std::chrono::hours(24 * 7);
         anna.progress[7].enrolled = e;
@@ -64,7 +64,7 @@ struct one_lesson
     // Stores only the unlocks of a plan, as if its grants had been withdrawn since.
     void record_unlocks() { store_unlocks(anna.progress[7].history, make_plan()); }
 
-    void hold(std::int64_t course_id, std::int64_t lesson_id)
+    void add_unlock(std::int64_t course_id, std::int64_t lesson_id)
     {
         anna.progress[course_id].history.unlocks.push_back({.lesson_id = lesson_id});
     }
@@ -150,7 +150,7 @@ TEST_CASE("a backfill grant gets fresh priority when a new pass needs it")
     fixture.pass_lesson();
     const auto plan = fixture.make_plan();
     CHECK(plan.grants.after.at({{7, 11}, "SUB11"}).priority == call_priority::fresh);
-    // Its call with it.
+    // Its call is rescheduled with that priority too.
     REQUIRE(plan.buyers.rescheduled.size() == (before == call_priority::backfill ? 1U : 0U));
     for (const auto& next_call : plan.buyers.rescheduled)
         CHECK(next_call.priority == call_priority::fresh);
@@ -225,22 +225,22 @@ TEST_CASE("a buyer that waits in a paused course moves to a running course that 
 
 TEST_CASE("a live buyer moves to a running course when its own is paused, has ended or does not need it")
 {
-    const std::string own = GENERATE("running", "paused", "ended", "unneeded");
-    CAPTURE(own);
+    const std::string own_course = GENERATE("running", "paused", "ended", "unneeded");
+    CAPTURE(own_course);
     one_lesson fixture(courses::rule_kind::on_pass, call_priority::fresh);
-    if (own == "paused")
+    if (own_course == "paused")
         fixture.course.state = courses::course_state::paused;
-    if (own == "ended")
+    if (own_course == "ended")
         fixture.course.access_until = now - std::chrono::hours(1);
     auto& other = fixture.add_other_course();
     other.sightings["SUB11"] = sighting::current_key;
     fixture.given_grant(grant_state::confirmed);
     fixture.given_grant(grant_state::confirmed, call_priority::fresh, {8, 21});
-    fixture.hold(7, 11);
-    fixture.hold(8, 21);
-    fixture.given_buyer({.course_id = own == "unneeded" ? 6 : 7, .state = buyer_state::live});
+    fixture.add_unlock(7, 11);
+    fixture.add_unlock(8, 21);
+    fixture.given_buyer({.course_id = own_course == "unneeded" ? 6 : 7, .state = buyer_state::live});
     const auto p = fixture.make_plan();
-    REQUIRE(p.buyers.new_courses.size() == (own == "running" ? 0U : 1U));
+    REQUIRE(p.buyers.new_courses.size() == (own_course == "running" ? 0U : 1U));
     for (const auto& [buyer_id, course_id] : p.buyers.new_courses)
         CHECK(course_id == 8);
 }
@@ -252,8 +252,8 @@ TEST_CASE("a subscription shared by two courses uses the key of the course that 
     fixture.add_other_course();
     fixture.given_grant(grant_state::confirmed);
     fixture.given_grant(grant_state::confirmed, call_priority::fresh, {8, 21});
-    fixture.hold(7, 11);
-    fixture.hold(8, 21);
+    fixture.add_unlock(7, 11);
+    fixture.add_unlock(8, 21);
     const auto p = fixture.make_plan(); // Boomstream has lost the buyer.
     REQUIRE(p.buyers.added.size() == 1);
     CHECK(p.buyers.added[0].row.course_id == 8);

@@ -16,7 +16,7 @@ TEST_CASE("a preview's buyer waits for a pause of writes, and its rejected calls
     const auto has_row = [&](const std::string& condition) {
         return world.query_number("select count(*) from access.preview_buyers where " + condition) == 1;
     };
-    world.stub.next = {failure_mode::not_found, failure_mode::none, failure_mode::refuse_failed};
+    world.stub.next_faults = {failure_mode::not_found, failure_mode::none, failure_mode::refuse_failed};
     world.run_scenario(
         [&]() -> async::task<void> {
             co_await world.until("postponed", [&] { return has_row("claim_count = 0"); });
@@ -36,5 +36,5 @@ TEST_CASE("a preview's buyer waits for a pause of writes, and its rejected calls
             CHECK(world.stub.count_buyers("SUB11") == 0);
             CHECK(world.stub.count_changes() == 4);
         },
-        2);
+        /*instances=*/2);
 }

@@ -75,14 +75,14 @@ public:
                 deliver_random_events(random_below(3) != 0);
                 break;
             default:
-                random_worker_step(true);
+                random_worker_step(/*with_faults=*/true);
             }
         }
         while (!events_.empty())
-            deliver_random_events(false);
+            deliver_random_events(/*keep_some=*/false);
         for (int i = 0; i < 2000 && !is_idle(); ++i) {
             advance_time(15s);
-            random_worker_step(false);
+            random_worker_step(/*with_faults=*/false);
         }
     }
 
@@ -189,11 +189,11 @@ private:
         case 5: { // passes a lesson
             const std::int64_t lesson = 2 + random_below(4);
             if (student.progress.enrolled && !student.progress.passed.contains(lesson)) {
-                pass ps;
-                ps.seen_at = now_;
-                ps.latest_at = now_;
-                ps.in_first_sweep = student.progress.enrolled->in_first_sweep && random_below(2) == 0;
-                student.progress.passed.emplace(lesson, ps);
+                pass new_pass;
+                new_pass.seen_at = now_;
+                new_pass.latest_at = now_;
+                new_pass.in_first_sweep = student.progress.enrolled->in_first_sweep && random_below(2) == 0;
+                student.progress.passed.emplace(lesson, new_pass);
             }
             return publish(change);
         }
@@ -273,7 +273,7 @@ private:
 
     bool is_idle() const
     {
-        if (!dirty_.empty() || !flights_.empty() || !late_.empty())
+        if (!dirty_.empty() || !calls_in_flight_.empty() || !late_effects_.empty())
             return false;
         for (const auto& student : people_) {
             if (student.exists && student.recheck_at)
@@ -301,9 +301,9 @@ private:
             claim_due_call();
             break;
         case 2:
-            if (!flights_.empty())
-                finish_call(
-                    static_cast<std::size_t>(random_below(static_cast<int>(flights_.size()))), with_faults);
+            if (!calls_in_flight_.empty())
+                finish_call(static_cast<std::size_t>(random_below(static_cast<int>(calls_in_flight_.size()))),
+                    with_faults);
             break;
         case 3:
             retry_unknown_outcome_calls();
@@ -336,7 +336,7 @@ private:
         const auto first = plan_of(record_of(student, priority));
         apply_plan(student, first);
 
-        // Planning again finds nothing, unless the plan has asked for that.
+        // A second plan must be empty, unless the first one asked for an immediate recheck.
         if (first.recheck_at == now_ + 1s)
             return;
         const auto second = plan_of(record_of(student, priority));
@@ -436,7 +436,7 @@ private:
                     continue;
                 due.due_at.reset();
                 due.request_deadline = now_ + 20s;
-                flights_.emplace_back(person_index, due.buyer_id);
+                calls_in_flight_.emplace_back(person_index, due.buyer_id);
                 if (due.state != buyer_state::pending)
                     continue;
                 due.state = buyer_state::requested;
@@ -451,8 +451,8 @@ private:
 
     void finish_call(std::size_t i, bool with_faults)
     {
-        const auto [person_index, id] = flights_[i];
-        flights_.erase(flights_.begin() + static_cast<std::ptrdiff_t>(i));
+        const auto [person_index, id] = calls_in_flight_[i];
+        calls_in_flight_.erase(calls_in_flight_.begin() + static_cast<std::ptrdiff_t>(i));
         auto& called = buyer_of(people_[person_index], id);
         const bool closing = called.state == buyer_state::closing;
         const provider_key key{person_index, called.subscription_code, called.boom_code_version};
@@ -480,7 +480,7 @@ private:
             break;
         case 8: // no response, and the effect comes later
             called.unknown_until = now_ + 20s;
-            late_.push_back({key, closing, now_ + std::chrono::seconds(1 + random_below(19))});
+            late_effects_.push_back({key, closing, now_ + std::chrono::seconds(1 + random_below(19))});
             break;
         }
         reconcile_student(person_index);
@@ -513,7 +513,7 @@ private:
         called.due_at = due_at;
     }
 
-    // What Boomstream carries out after our deadline.
+    // Marks the students whose recheck is due, and applies the calls that Boomstream carries out late.
     void advance_time(std::chrono::seconds elapsed)
     {
         now_ += elapsed;
@@ -522,7 +522,7 @@ private:
                 people_[person_index].recheck_at.reset();
                 dirty_.insert(person_index);
             }
-        std::erase_if(late_, [&](const late_effect& effect) {
+        std::erase_if(late_effects_, [&](const late_effect& effect) {
             if (effect.at > now_)
                 return false;
             if (effect.closing)
@@ -554,7 +554,7 @@ private:
     std::vector<person> people_;
     std::vector<event> events_;
     std::set<std::size_t> dirty_;
-    std::vector<std::pair<std::size_t, base::uuid>> flights_;
+    std::vector<std::pair<std::size_t, base::uuid>> calls_in_flight_;
     // (person, subscription, boom_code_version)
     using provider_key = std::tuple<std::size_t, std::string, int>;
     std::map<provider_key, int> provider_;
@@ -564,7 +564,7 @@ private:
         bool closing = false;
         base::time_point at{};
     };
-    std::vector<late_effect> late_;
+    std::vector<late_effect> late_effects_;
 };
 
 } // namespace

@@ -13,7 +13,7 @@ TEST_CASE("a rejected grant fails with the provider's message and is retried")
     world world;
     add_small_course(world);
     const auto anna = world.add_user(101);
-    world.stub.next = {failure_mode::refuse_failed};
+    world.stub.next_faults = {failure_mode::refuse_failed};
     world.hold_retries();
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
@@ -34,7 +34,7 @@ TEST_CASE("a not-found error is retried like any other rejection")
     world world;
     add_small_course(world);
     const auto anna = world.add_user(101);
-    world.stub.next = {failure_mode::not_found};
+    world.stub.next_faults = {failure_mode::not_found};
     world.hold_retries();
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
@@ -50,7 +50,7 @@ TEST_CASE("a corrected video is tried at once")
     world world;
     add_small_course(world);
     const auto anna = world.add_user(101);
-    world.stub.next = {failure_mode::not_found};
+    world.stub.next_faults = {failure_mode::not_found};
     world.hold_retries();
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
@@ -70,7 +70,7 @@ TEST_CASE("a corrected subscription replaces the rejected one")
     world world;
     add_small_course(world);
     const auto anna = world.add_user(101);
-    world.stub.next = {failure_mode::not_found};
+    world.stub.next_faults = {failure_mode::not_found};
     world.hold_retries();
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
@@ -91,7 +91,7 @@ TEST_CASE("a call whose code cannot be decrypted does not stay in flight forever
     world world;
     add_small_course(world);
     const auto anna = world.add_user(101);
-    world.stub.next = {failure_mode::truncated_before};
+    world.stub.next_faults = {failure_mode::truncated_before};
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.wait_for_unknown_outcome();
@@ -129,7 +129,7 @@ TEST_CASE("a rejected grant is retried even if its queue is never idle")
     world.settings.poll = 300ms;
     const auto anna = world.add_user(101);
     const auto boris = world.add_user(102, "222222222");
-    world.stub.next = {failure_mode::refuse_failed};
+    world.stub.next_faults = {failure_mode::refuse_failed};
     world.hold_retries();
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
@@ -156,8 +156,8 @@ TEST_CASE("an invalid key pauses the course and is reported, and the course reco
     const auto boris = world.add_user(102, "222222222");
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
-        co_await world.until(
-            "bad", [&] { return world.query_value("select ok from access.v_provider_health") == "f"; });
+        co_await world.until("the key is reported as invalid",
+            [&] { return world.query_value("select ok from access.v_provider_health") == "f"; });
         CHECK(world.query_value("select problem from access.v_provider_health").find("Invalid API key") !=
               std::string::npos);
         CHECK(world.query_value("select problem from access.v_provider_health").find("wrong-key") ==
@@ -203,9 +203,9 @@ TEST_CASE("a paused course sends its revocations once its key is fixed")
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
         world.sql("update catalog.courses set state = 'paused'");
         world.stub.key = "new-key";
-        co_await world.request_manual_change(anna, 11, false);
-        co_await world.until(
-            "bad", [&] { return world.query_value("select ok from access.v_provider_health") == "f"; });
+        co_await world.request_manual_change(anna, 11, /*is_grant=*/false);
+        co_await world.until("the key is reported as invalid",
+            [&] { return world.query_value("select ok from access.v_provider_health") == "f"; });
         world.set_api_key("new-key");
         co_await world.wait_for_grant_state(anna, 11, "revoked");
     });
@@ -240,9 +240,10 @@ TEST_CASE("a 429 pauses the calls and does not count as a failure")
     add_small_course(world);
     world.settings.budget.rate = 1000;
     const auto anna = world.add_user(101);
-    world.stub.next = {failure_mode::too_many};
+    world.stub.next_faults = {failure_mode::too_many};
     world.run_scenario([&]() -> async::task<void> {
-        const auto began = std::chrono::system_clock::now(); // as the database, which keeps the pause
+        const auto began =
+            std::chrono::system_clock::now(); // the pause is timed by the database's wall clock
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
         CHECK(std::chrono::system_clock::now() - began > 900ms); // it asked for a second
@@ -266,7 +267,7 @@ TEST_CASE("a Boomstream that can't be reached costs time, not attempts")
         CHECK(world.count_events("grant_failed") == 0);
         CHECK(world.stub.calls["addbuyer"] == 0);
         CHECK(world.grant_states_of(anna, 11) != "failed");
-        co_await world.stub.start(); // for run_scenario(), which ends it
+        co_await world.stub.start(); // run_scenario() expects a running stub to stop
     });
 }
 
@@ -276,7 +277,7 @@ TEST_CASE("a Boomstream that fails call after call shows an open circuit")
     add_small_course(world);
     world.circuit_after = 1;
     const auto anna = world.add_user(101);
-    world.stub.next = {failure_mode::bad_gateway_after};
+    world.stub.next_faults = {failure_mode::bad_gateway_after};
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.until("called", [&] {
@@ -295,7 +296,7 @@ TEST_CASE("no log line has a code or a key, whatever Boomstream writes back")
     world.stub.key = "stub-key-0123456789";
     world.set_api_key(world.stub.key);
     const auto anna = world.add_user(101, "741852963");
-    world.stub.next = {failure_mode::leaks_secrets};
+    world.stub.next_faults = {failure_mode::leaks_secrets};
     const testkit::captured_log log(log::level::debug);
     world.hold_retries();
     world.run_scenario([&]() -> async::task<void> {

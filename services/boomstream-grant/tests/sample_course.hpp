@@ -48,7 +48,7 @@ inline student_account linked_student()
 inline course_progress enrolled_progress(base::time_point joined = t0 - 100h)
 {
     course_progress p;
-    p.enrolled = enrollment{joined, t0 - 100h, false};
+    p.enrolled = enrollment{.joined_at = joined, .seen_at = t0 - 100h};
     return p;
 }
 
@@ -62,7 +62,7 @@ inline pass passed_at(base::time_point seen_at, bool backfill = false)
     return passed;
 }
 
-// What the student has of a lesson.
+// How a lesson was unlocked earlier: permanently, by a purchase, or both. `confirmed`: its grant is confirmed.
 struct held_lesson_setup
 {
     bool confirmed = false;
@@ -70,6 +70,10 @@ struct held_lesson_setup
     bool is_permanent = true;
     bool is_bought = false;
 };
+
+inline const held_lesson_setup held_permanently{.confirmed = true, .since = t0 - 10h};
+inline const held_lesson_setup held_by_purchase{
+    .confirmed = true, .since = t0 - 1h, .is_permanent = false, .is_bought = true};
 
 // A lesson's verdict, with the grants that a student who has none would get for it.
 struct decided_lesson : courses::verdict
@@ -134,13 +138,22 @@ inline void pass_lesson(world& world, std::int64_t id, base::time_point seen_at 
     world.progress.passed[id] = passed_at(seen_at);
 }
 
-inline courses::manual_request make_manual_decision(bool open)
+inline courses::manual_request manual_grant()
 {
-    return {.kind = open ? courses::manual_request_kind::grant : courses::manual_request_kind::revoke,
+    return {.kind = courses::manual_request_kind::grant,
         .requested_at = t0 - 1min,
         .actor = "anna",
         .reason = "because"};
 }
+
+inline courses::manual_request manual_lock()
+{
+    auto request = manual_grant();
+    request.kind = courses::manual_request_kind::revoke;
+    return request;
+}
+
+inline constexpr std::int64_t every_lesson = 0; // the lesson ID of an entitlement to the whole course
 
 inline courses::entitlement gift_entitlement(
     std::int64_t lesson_id, std::optional<base::time_point> until = {})
@@ -154,7 +167,7 @@ inline courses::entitlement gift_entitlement(
     return entitlement;
 }
 
-// By the lesson's own rule, forever.
+// Unlike a gift, it unlocks a lesson only when the lesson's own rule is met. It never expires.
 inline courses::entitlement purchase_entitlement(std::int64_t lesson_id)
 {
     auto entitlement = gift_entitlement(lesson_id);
@@ -163,7 +176,7 @@ inline courses::entitlement purchase_entitlement(std::int64_t lesson_id)
     return entitlement;
 }
 
-// The student has joined 100 hours ago.
+// Students who joined after `since` must buy the course. The sample student joined 100 hours before t0.
 inline void require_purchase_since(world& world, base::time_point since = t0 - 200h)
 {
     world.course.reserved = courses::reservation{since, "/shop"};

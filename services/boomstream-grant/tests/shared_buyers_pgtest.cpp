@@ -19,7 +19,7 @@ struct two_courses : world
         add_course();
         add_course(second_course, "", "foreign-key");
         add_lesson(11);
-        add_lesson(21, 2, second_course);
+        add_lesson(21, /*tasks=*/2, second_course);
         attach_video(11, "MEDIA011", "SHARED");
         attach_video(21, "MEDIA011", "SHARED", 1, second_course);
         stub.videos = {{"MEDIA011", {}}};
@@ -67,7 +67,7 @@ TEST_CASE_METHOD(two_courses, "a course of another project neither plays nor kee
         co_await wait_for_grant_state(anna, 11, "confirmed");
         co_await grant_second_lesson();
         co_await wait_for_grant_state(anna, 21, "pending");
-        co_await request_manual_change(anna, 11, false);
+        co_await request_manual_change(anna, 11, /*is_grant=*/false);
         co_await wait_for_grant_state(anna, 11, "revoked");
         CHECK(stub.count_buyers("SHARED") == 0);
         co_await wait_for_grant_state(anna, 21, "failed"); // with its own key

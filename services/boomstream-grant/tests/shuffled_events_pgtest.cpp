@@ -1,4 +1,4 @@
-// The same as random_history_test.cpp, with the real thing: every event of a history is delivered twice and in a
+// Like random_history_test.cpp, with the real daemon: every event of a history is delivered twice and in a
 // random order, to two instances, in front of a Boomstream that fails a fifth of its calls; each history ends
 // as the facts say.
 #include "fixture.hpp"
@@ -27,8 +27,8 @@ TEST_CASE("shuffled and duplicated events end in the same state in the database 
     const std::uint64_t seed = seed_text ? std::strtoull(seed_text, nullptr, 10) : std::random_device{}();
     std::cout << "shuffled events: seed " << seed << " (TEST_SEED=<seed> runs it again)\n";
     std::mt19937_64 random(seed);
-    const auto below = [&](int n) { return static_cast<int>(random() % static_cast<unsigned>(n)); };
-    constexpr int students = 120; // each one a history of its own
+    const auto random_below = [&](int n) { return static_cast<int>(random() % static_cast<unsigned>(n)); };
+    constexpr int students = 120; // each student has a separate random history
 
     world world;
     world.settings.call_deadline = 2000ms;
@@ -41,50 +41,49 @@ TEST_CASE("shuffled and duplicated events end in the same state in the database 
     world.attach_video(13, "MEDIA013");
     world.attach_video(14, "MEDIA014");
 
-    std::vector<published_event> all;
+    std::vector<published_event> deliveries;
     const auto publish = [&](auto event, const char* queue, base::time_point at) {
         published_event published{events::wrap("test", event), queue};
         published.envelope.time = at;
-        all.push_back(published);
-        all.push_back(published);
+        deliveries.push_back(published);
+        deliveries.push_back(published);
     };
-    struct expected
+    struct expected_student
     {
         base::uuid user;
         std::string code;
         std::map<std::int64_t, bool> open; // lessons with a pass or a manual request
     };
-    std::vector<expected> people;
+    std::vector<expected_student> people;
     const auto start = base::now() - 1h;
     for (int i = 0; i < students; ++i) {
-        expected student;
+        expected_student student;
         student.code = std::to_string(300000000 + i);
-        const std::int64_t stepik = 5000 + i;
-        student.user = world.add_user(stepik, student.code);
+        const std::int64_t stepik_id = 5000 + i;
+        student.user = world.add_user(stepik_id, student.code);
         events::account_linked linked;
         linked.user_id = student.user;
         publish(linked, "boomstream-grant.changes", start);
         for (const std::int64_t lesson : {11, 12, 13, 14})
-            if (below(2) == 0) {
-                world.write_pass(stepik, lesson);
-                publish(world::pass_event(stepik, lesson), "boomstream-grant.passes", start);
+            if (random_below(2) == 0) {
+                world.write_pass(stepik_id, lesson);
+                publish(world::pass_event(stepik_id, lesson), "boomstream-grant.passes", start);
                 student.open[lesson] = true;
             }
-        if (below(4) == 0) {
+        if (random_below(4) == 0) {
             student.code = std::to_string(400000000 + i);
             world.set_code(student.user, student.code);
             events::boom_code_rotated rotated;
             rotated.user_id = student.user;
             publish(rotated, "boomstream-grant.changes", start);
         }
-        for (int requests_left = below(4); requests_left > 0;
-            --requests_left) // manual requests, of which the last one counts
-        {
-            const std::int64_t lesson = 11 + below(4);
-            const auto at = start + std::chrono::seconds(below(1000) * 1000 + requests_left);
-            static std::map<std::pair<int, std::int64_t>, base::time_point> last;
-            const bool is_grant = below(2) == 0;
-            const auto order_of = [&](auto event) {
+        // Of the manual requests for a lesson, the latest wins. Adding requests_left makes their times distinct.
+        std::map<std::int64_t, base::time_point> latest_requests; // by lesson
+        for (int requests_left = random_below(4); requests_left > 0; --requests_left) {
+            const std::int64_t lesson = 11 + random_below(4);
+            const auto at = start + std::chrono::seconds(random_below(1000) * 1000 + requests_left);
+            const bool is_grant = random_below(2) == 0;
+            const auto publish_manual_request = [&](auto event) {
                 event.request_id = base::new_uuid();
                 event.user_id = student.user;
                 event.course_id = course_id;
@@ -94,29 +93,31 @@ TEST_CASE("shuffled and duplicated events end in the same state in the database 
                 publish(event, "boomstream-grant.requests", at);
             };
             if (is_grant)
-                order_of(events::grant_requested{});
+                publish_manual_request(events::grant_requested{});
             else
-                order_of(events::grant_revoke_requested{});
-            auto& known = last[{i, lesson}];
-            if (at > known) {
-                known = at;
+                publish_manual_request(events::grant_revoke_requested{});
+            auto& latest_request_at = latest_requests[lesson];
+            if (at > latest_request_at) {
+                latest_request_at = at;
                 student.open[lesson] = is_grant;
             }
         }
         people.push_back(std::move(student));
     }
-    std::shuffle(all.begin(), all.end(), random);
+    std::shuffle(deliveries.begin(), deliveries.end(), random);
+    // A fifth of the first 400 write calls fail, in three equally likely ways.
     for (int i = 0; i < 400; ++i)
-        world.stub.next.push_back(below(5) != 0   ? failure_mode::none
-                                  : below(3) == 0 ? failure_mode::refuse_failed
-                                  : below(2) == 0 ? failure_mode::bad_gateway_after
-                                                  : failure_mode::truncated_before);
+        world.stub.next_faults.push_back(random_below(5) != 0   ? failure_mode::none
+                                         : random_below(3) == 0 ? failure_mode::refuse_failed
+                                         : random_below(2) == 0 ? failure_mode::bad_gateway_after
+                                                                : failure_mode::truncated_before);
 
-    // Calls of unknown outcome are retried when their time has run out: here after 3 s, by a clock that nobody sets.
-    auto looked_at = std::chrono::steady_clock::now();
+    // A call of unknown outcome is retried after its deadline, which the fixture sets an hour ahead. So every 3 s this
+    // expires the calls that were already in flight the time before. It uses the steady clock, which never jumps.
+    auto listed_at = std::chrono::steady_clock::now();
     world.sql("create table old_calls (buyer_id uuid, call_number int)");
-    const auto end_old_calls = [&] {
-        if (std::chrono::steady_clock::now() - looked_at < 3s)
+    const auto expire_old_calls = [&] {
+        if (std::chrono::steady_clock::now() - listed_at < 3s)
             return;
         world.sql(R"(
     update access.buyers set request_deadline = now()
@@ -124,23 +125,24 @@ TEST_CASE("shuffled and duplicated events end in the same state in the database 
     delete from old_calls;
     insert into old_calls
     select buyer_id, call_number from access.buyers where request_deadline is not null)");
-        looked_at = std::chrono::steady_clock::now();
+        listed_at = std::chrono::steady_clock::now();
     };
     world.run_scenario(
         [&]() -> async::task<void> {
-            for (const auto& t : all)
-                co_await world.deliver_envelope(t.envelope, t.queue, static_cast<std::size_t>(below(2)));
+            for (const auto& delivery : deliveries)
+                co_await world.deliver_envelope(
+                    delivery.envelope, delivery.queue, static_cast<std::size_t>(random_below(2)));
             co_await world.until(
                 "every history has come to its end",
                 [&] {
-                    end_old_calls();
+                    expire_old_calls();
                     return world.is_idle() &&
                            world.query_number(
                                "select count(*) from access.requests where state = 'pending'") == 0;
                 },
                 150s);
         },
-        2, 180s);
+        /*instances=*/2, 180s);
 
     std::map<std::string, std::set<std::string>> codes; // what should be at Boomstream
     int open = 0;

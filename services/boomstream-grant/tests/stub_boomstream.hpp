@@ -39,8 +39,8 @@ public:
     struct stored_buyer
     {
         std::string email, end;
-        std::string recovery = "20";
-        int added = 0; // how often addbuyer was called for it while it was there
+        std::string recovery = "20"; // Boomstream's word for the number of devices left
+        int added = 0;               // how often addbuyer was called for it while it was there
     };
 
     explicit stub_boomstream(async::executor ex) : release(ex), executor_(std::move(ex)) {}
@@ -75,10 +75,10 @@ public:
         const auto it = codes_.find(label);
         return it == codes_.end() ? label : it->second;
     }
-    std::map<std::string, int> calls; // by method
-    std::deque<failure_mode> next;    // faults for the next write calls
-    std::deque<failure_mode> next_lists;
-    // Answers every call with this API key instead of the stub.
+    std::map<std::string, int> calls;     // by method
+    std::deque<failure_mode> next_faults; // faults for the next write calls
+    std::deque<failure_mode> next_list_faults;
+    // By API key: a handler that answers all calls with that key, in place of the stub.
     std::map<std::string, std::function<async::task<http::response>()>> overrides;
     std::string key = "stub-key";
     std::set<std::string> other_keys;   // of other projects
@@ -88,9 +88,9 @@ public:
     std::map<std::string, int> added; // addbuyer calls by subscription/code
     async::signal release;
     std::vector<std::string> unexpected;
-    std::optional<int> shape;          // of lists: 0 array, 1 {"Item": …}
+    bool nests_list_items = false;     // lists come as {"Item": […]} instead of as an array
     std::string first_recovery = "20"; // of new buyers
-    int activation = 20;               // what the subscriptions say
+    int activation = 20;               // the device limit of every subscription
     bool refuses_info = false;
     bool keeps_old_code = false; // an existing email keeps its code, whatever is sent
     struct video
@@ -100,7 +100,7 @@ public:
     };
     std::map<std::string, video> videos; // by code
     std::map<std::string, std::string> images;
-    std::vector<std::string> changed; // codes in the order of the calls that changed something
+    std::vector<std::string> changed_codes; // codes in the order of the calls that changed something
 
     int count_buyers(const std::string& subscription) const
     {
@@ -177,22 +177,22 @@ private:
         const auto location = code + "/" + hash;
 
         std::optional<failure_mode> fault;
-        auto& plan = method == "listbuyers" ? next_lists : next;
-        if (!plan.empty()) {
-            fault = plan.front();
+        auto& faults = method == "listbuyers" ? next_list_faults : next_faults;
+        if (!faults.empty()) {
+            fault = faults.front();
             if (fault == failure_mode::none)
                 fault.reset();
-            plan.pop_front();
+            faults.pop_front();
         }
-        const int limit = ++in_flight_[location];
+        const int concurrent_calls = ++in_flight_[location];
         if (method != "info") // it names a buyer, and changes nothing
-            peak_concurrency = std::max(peak_concurrency, limit);
+            peak_concurrency = std::max(peak_concurrency, concurrent_calls);
         if (latency.count() > 0)
             co_await async::sleep_for(latency);
-        const bool undone = fault == failure_mode::refuse_failed || fault == failure_mode::not_found ||
-                            fault == failure_mode::truncated_before ||
-                            fault == failure_mode::silence_before || fault == failure_mode::too_many ||
-                            fault == failure_mode::leaks_secrets;
+        const bool has_no_effect = fault == failure_mode::refuse_failed || fault == failure_mode::not_found ||
+                                   fault == failure_mode::truncated_before ||
+                                   fault == failure_mode::silence_before || fault == failure_mode::too_many ||
+                                   fault == failure_mode::leaks_secrets;
         if (fault == failure_mode::late)
             co_await release.wait_for(std::chrono::seconds(60));
         auto kept_hash = hash;
@@ -200,7 +200,7 @@ private:
             for (const auto& [h, b] : buyers[code])
                 if (b.email == body.value("email", ""))
                     kept_hash = h;
-        if (!undone && kept_hash == hash)
+        if (!has_no_effect && kept_hash == hash)
             apply_change(method, body, code, hash);
         --in_flight_[location]; // the buyer no longer changes, whenever the response arrives
         if (fault == failure_mode::silence_after || fault == failure_mode::silence_before)
@@ -217,7 +217,7 @@ private:
             for (const auto& [h, b] : buyers[code])
                 items.push_back({{"Hash", code_for_label(h)}, {"Email", b.email}, {"Recovery", b.recovery},
                     {"AccessExpirationDate", b.end}});
-            response["Items"] = shape == 1 ? nlohmann::json{{"Item", items}} : items;
+            response["Items"] = nests_list_items ? nlohmann::json{{"Item", items}} : items;
         }
         else if (method == "info")
             response["Items"] = {{"Item", {{"Code", code}, {"Activation", std::to_string(activation)}}}};
@@ -258,7 +258,7 @@ private:
                 buyer.recovery = first_recovery;
             if (body.contains("activation"))
                 buyer.recovery = std::to_string(body.at("activation").get<int>());
-            changed.push_back(hash);
+            changed_codes.push_back(hash);
             buyer.email = body.value("email", "");
             buyer.end = body.value("access_expire", "");
             if (method == "addbuyer") {

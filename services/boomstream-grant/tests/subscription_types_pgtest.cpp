@@ -69,7 +69,7 @@ TEST_CASE("a group's code goes once the student's codes in the single subscripti
         co_await course.record_and_deliver_pass(101, 12);
         co_await course.wait_until_granted_in(course.ann, "SBXGROUP SBXGROUP");
         course.hold_retries();
-        course.stub.next = {failure_mode::none, failure_mode::refuse_failed};
+        course.stub.next_faults = {failure_mode::none, failure_mode::refuse_failed};
         co_await course.change_to_single();
         co_await course.wait_for_grant_state(course.ann, 11, "confirmed");
         co_await course.wait_for_grant_state(course.ann, 12, "confirmed,failed");
@@ -100,7 +100,7 @@ TEST_CASE("one part of a lesson plays with the group's code until its own code i
     course.run_scenario([&]() -> async::task<void> {
         co_await course.record_and_deliver_pass(101, 11);
         co_await course.wait_until_granted_in(course.ann, "SBXGROUP");
-        course.stub.next = {failure_mode::late};
+        course.stub.next_faults = {failure_mode::late};
         co_await course.change_to_single();
         CHECK(playing() == "SBXGROUP/MEDIA019 SBXGROUP/MEDIA099");
         course.stub.release.set();
@@ -116,8 +116,8 @@ TEST_CASE("unlock order after a purchase: its first lesson, the lesson being vie
     course.settings.budget.concurrency = 1;
     course.run_scenario([&]() -> async::task<void> {
         co_await course.change_to_single();
-        course.stub.next = {failure_mode::late};
-        co_await course.set_purchase(course.ann, true);
+        course.stub.next_faults = {failure_mode::late};
+        co_await course.set_purchase(course.ann, /*has_bought=*/true);
         co_await course.wait_for_grant_state(course.ann, 11, "requested");
         co_await course.record_and_deliver_pass(102, 11);
         co_await course.wait_for_grant_state(course.bob, 11, "pending");
@@ -155,10 +155,10 @@ TEST_CASE("a failed request for the device limit is repeated within half a minut
 {
     grouped_course course;
     course.stub.first_recovery = "0";
-    course.stub.next = {failure_mode::none, failure_mode::bad_gateway_after};
+    course.stub.next_faults = {failure_mode::none, failure_mode::bad_gateway_after};
     course.run_scenario([&]() -> async::task<void> {
         co_await course.record_and_deliver_pass(101, 11);
-        co_await course.until("the request has failed", [&] { return course.stub.next.empty(); });
+        co_await course.until("the request has failed", [&] { return course.stub.next_faults.empty(); });
         course.sql("update access.subscription_lists"
                    " set fetch_activations_at = fetch_activations_at - interval '30 s'");
         co_await course.until(

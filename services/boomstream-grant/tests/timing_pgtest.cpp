@@ -12,7 +12,7 @@ TEST_CASE("a purchase that is committed after a worker's transaction has begun u
 {
     world world;
     add_small_course(world);
-    world.add_user(0);
+    world.add_user(no_stepik_id);
     world.sql(R"(
     create schema shop;
     create table shop.v_entitlements (user_id uuid, course_id bigint, lesson_id bigint,
@@ -62,7 +62,7 @@ TEST_CASE("a clock that is set forward does not make a call unknown while its re
     add_small_course(world);
     const auto anna = world.add_user(101);
     const auto boris = world.add_user(102, "222222222");
-    world.stub.next = {failure_mode::late, failure_mode::truncated_before};
+    world.stub.next_faults = {failure_mode::late, failure_mode::truncated_before};
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.until("under way", [&] { return world.stub.calls["addbuyer"] == 1; });
@@ -91,7 +91,7 @@ TEST_CASE("a call is not repeated while its response waits for the database")
     end $$;
     create trigger time_out before update on access.buyers for each row when (new.state = 'live')
       execute function access.time_out())");
-    world.stub.next = {failure_mode::truncated_before};
+    world.stub.next_faults = {failure_mode::truncated_before};
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(102, 12);
         co_await world.wait_for_unknown_outcome();
@@ -121,7 +121,7 @@ TEST_CASE("is_idle() is false while work moves from a call to a dirty student")
 
     // As save_call_results does, and just when is_idle() is about to read the buyers.
     std::promise<void> is_locked;
-    auto settled = std::async(std::launch::async, [&] {
+    auto other_transaction = std::async(std::launch::async, [&] {
         db::session worker(instance::pool_settings(world));
         worker.transact([&](db::transaction& tx) {
             tx.exec_script("lock table buyers");
@@ -138,7 +138,7 @@ TEST_CASE("is_idle() is false while work moves from a call to a dirty student")
     });
     REQUIRE(is_locked.get_future().wait_for(30s) == std::future_status::ready);
     CHECK_FALSE(world.is_idle());
-    settled.get();
+    other_transaction.get();
 }
 
 TEST_CASE("no handler waits for a student's row while it holds their place in the queue")
@@ -153,9 +153,10 @@ TEST_CASE("no handler waits for a student's row while it holds their place in th
         co_await world.until(
             "confirmed", [&] { return world.grant_states_of(anna, 11) == "confirmed" && world.is_idle(); });
 
-        // As a settlement does, it locks the student and then marks them. The handler has finished by then, or waits.
+        // Like a worker that saves a call's result, this locks the student and then marks them dirty. In between, it
+        // waits until the handler has finished or is blocked.
         std::promise<void> is_locked;
-        auto settled = std::async(std::launch::async, [&] {
+        auto other_transaction = std::async(std::launch::async, [&] {
             db::session worker(instance::pool_settings(world));
             worker.transact([&](db::transaction& tx) {
                 tx.exec_script("select from students for update");
@@ -183,6 +184,6 @@ TEST_CASE("no handler waits for a student's row while it holds their place in th
             co_await world.deliver(stalled, "boomstream-grant.requests");
         else
             co_await world.request_manual_change(anna, 11, request == "grant");
-        CHECK_NOTHROW(settled.get());
+        CHECK_NOTHROW(other_transaction.get());
     });
 }

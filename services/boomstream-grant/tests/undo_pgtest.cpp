@@ -28,10 +28,11 @@ struct undo_fixture : world
         co_await record_and_deliver_pass(101, 13);
         co_await wait_for_grant_state(anna, 11, "confirmed");
         co_await wait_for_grant_state(anna, 13, "confirmed");
-        co_await request_manual_change(anna, 13, false);
+        co_await request_manual_change(anna, 13, /*is_grant=*/false);
         co_await wait_for_grant_state(anna, 13, "revoked");
     }
 
+    // The grant states of the three lessons, and then their decision reasons.
     std::string all_states()
     {
         return grant_states_of(anna, 11) + " " + grant_states_of(anna, 12) + " " + grant_states_of(anna, 13) +
@@ -50,7 +51,7 @@ TEST_CASE("undoing a revoke of all lessons restores only those that were unlocke
         const auto before = fixture.all_states();
         std::map<std::int64_t, base::uuid> requests;
         for (const std::int64_t id : {11, 12, 13})
-            requests[id] = co_await fixture.request_manual_change(fixture.anna, id, false);
+            requests[id] = co_await fixture.request_manual_change(fixture.anna, id, /*is_grant=*/false);
         co_await fixture.until("closed",
             [&] { return fixture.grant_states_of(fixture.anna, 11) == "revoked" && fixture.is_idle(); });
         CHECK(fixture.decision_reason(fixture.anna, 12) == "locked_manually");
@@ -79,7 +80,7 @@ TEST_CASE("undoing a grant of all lessons locks those that no rule unlocks")
         const auto before = fixture.all_states();
         std::map<std::int64_t, base::uuid> requests;
         for (const std::int64_t id : {11, 12, 13})
-            requests[id] = co_await fixture.request_manual_change(fixture.anna, id, true);
+            requests[id] = co_await fixture.request_manual_change(fixture.anna, id, /*is_grant=*/true);
         co_await fixture.wait_for_grant_state(fixture.anna, 12, "confirmed");
         co_await fixture.wait_for_grant_state(fixture.anna, 13, "confirmed");
         for (const auto& [lesson, request] : requests) {
@@ -139,8 +140,8 @@ TEST_CASE("undoing a revoke restores a lesson that no rule would unlock now")
             [&] { return fixture.decision_reason(fixture.anna, 12) == "stays_open" && fixture.is_idle(); });
         CHECK(fixture.decision_reason(fixture.anna, 11) == "stays_open");
         const auto before = fixture.all_states();
-        const auto first = co_await fixture.request_manual_change(fixture.anna, 11, false);
-        const auto second = co_await fixture.request_manual_change(fixture.anna, 12, false);
+        const auto first = co_await fixture.request_manual_change(fixture.anna, 11, /*is_grant=*/false);
+        const auto second = co_await fixture.request_manual_change(fixture.anna, 12, /*is_grant=*/false);
         co_await fixture.wait_for_grant_state(fixture.anna, 11, "revoked");
         co_await fixture.wait_for_grant_state(fixture.anna, 12, "revoked");
         const auto kind = events::manual_request_kind::revoke;
@@ -157,9 +158,9 @@ TEST_CASE("undoing both a manual grant and a manual revoke leaves the lesson loc
 {
     undo_fixture fixture;
     fixture.run_scenario([&]() -> async::task<void> {
-        const auto opened = co_await fixture.request_manual_change(fixture.anna, 12, true);
+        const auto opened = co_await fixture.request_manual_change(fixture.anna, 12, /*is_grant=*/true);
         co_await fixture.wait_for_grant_state(fixture.anna, 12, "confirmed");
-        const auto closed = co_await fixture.request_manual_change(fixture.anna, 12, false);
+        const auto closed = co_await fixture.request_manual_change(fixture.anna, 12, /*is_grant=*/false);
         co_await fixture.wait_for_grant_state(fixture.anna, 12, "revoked");
         co_await fixture.request_undo(opened, events::manual_request_kind::grant, fixture.anna, 12);
         co_await fixture.request_undo(closed, events::manual_request_kind::revoke, fixture.anna, 12);
@@ -167,7 +168,7 @@ TEST_CASE("undoing both a manual grant and a manual revoke leaves the lesson loc
             return fixture.decision_reason(fixture.anna, 12) == "not_passed" &&
                    fixture.grant_states_of(fixture.anna, 12) == "(none)";
         });
-        co_await fixture.until("quiet", [&] { return fixture.is_idle(); });
+        co_await fixture.until("no work is left", [&] { return fixture.is_idle(); });
     });
     CHECK(fixture.stub.count_buyers("SUB12") == 0);
 }

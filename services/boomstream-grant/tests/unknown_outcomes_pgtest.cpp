@@ -16,7 +16,7 @@ TEST_CASE("a call of unknown outcome is retried with the same code, and makes on
         const auto anna = world.add_user(101);
         if (fault == failure_mode::silence_after || fault == failure_mode::silence_before)
             world.settings.call_deadline = 1500ms;
-        world.stub.next = {fault};
+        world.stub.next_faults = {fault};
         world.run_scenario([&]() -> async::task<void> {
             co_await world.record_and_deliver_pass(101, 11);
             co_await world.wait_for_unknown_outcome();
@@ -37,14 +37,14 @@ TEST_CASE("an addbuyer that Boomstream carries out after our deadline is not ret
     add_small_course(world);
     world.settings.call_deadline = 1500ms;
     const auto anna = world.add_user(101);
-    world.stub.next = {failure_mode::late};
+    world.stub.next_faults = {failure_mode::late};
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.wait_for_unknown_outcome();
         CHECK(world.grant_states_of(anna, 11) == "requested");
         CHECK(world.stub.calls["addbuyer"] == 1);
         world.stub.release.set();
-        co_await world.until("there", [&] { return world.stub.count_buyers("SUB11") == 1; });
+        co_await world.until("the buyer exists", [&] { return world.stub.count_buyers("SUB11") == 1; });
         world.expire_call_claims();
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
     });
@@ -59,19 +59,19 @@ TEST_CASE("a revoke behind an addbuyer that lands late leaves no buyer at Boomst
     add_small_course(world);
     world.settings.call_deadline = 1500ms;
     const auto anna = world.add_user(101);
-    world.stub.next = {failure_mode::late};
+    world.stub.next_faults = {failure_mode::late};
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.wait_for_grant_state(anna, 11, "requested");
-        const auto request = co_await world.request_manual_change(anna, 11, false);
+        const auto request = co_await world.request_manual_change(anna, 11, /*is_grant=*/false);
         co_await world.wait_for_unknown_outcome();
         co_await enqueue_stale_students(world.daemons[0]->context);
-        co_await world.until("looked at",
+        co_await world.until("reconciled",
             [&] { return world.query_number("select count(*) from access.reconcile_queue") == 0; });
         CHECK(world.grant_states_of(anna, 11) == "requested");
         CHECK(world.request_state(request) == "pending");
         world.stub.release.set();
-        co_await world.until("there", [&] { return world.stub.count_buyers("SUB11") == 1; });
+        co_await world.until("the buyer exists", [&] { return world.stub.count_buyers("SUB11") == 1; });
         world.expire_call_claims();
         co_await world.until(
             "revoked", [&] { return world.request_state(request) == "done" && world.is_idle(); });
@@ -86,7 +86,7 @@ TEST_CASE("a rejection of the repeated call ends the waiting with the reason")
     world world;
     add_small_course(world);
     const auto anna = world.add_user(101);
-    world.stub.next = {failure_mode::truncated_before, failure_mode::not_found};
+    world.stub.next_faults = {failure_mode::truncated_before, failure_mode::not_found};
     world.hold_retries();
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
@@ -105,7 +105,7 @@ TEST_CASE("a call whose outcome has been unknown for long is retried less and le
     world world;
     add_small_course(world);
     const auto anna = world.add_user(101);
-    world.stub.next = {failure_mode::empty_after};
+    world.stub.next_faults = {failure_mode::empty_after};
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.wait_for_unknown_outcome();
@@ -124,7 +124,7 @@ TEST_CASE("after a long outage, one early retry resumes the calls of unknown out
     const auto anna = world.add_user(101);
     world.run_scenario([&]() -> async::task<void> {
         for (const int lesson : {11, 12}) {
-            world.stub.next = {failure_mode::truncated_before};
+            world.stub.next_faults = {failure_mode::truncated_before};
             co_await world.record_and_deliver_pass(101, lesson);
             co_await world.wait_for_unknown_outcome();
             world.sql("update access.buyers set call_number = 9, failing_since = now() - interval '2 hours'");
@@ -144,14 +144,14 @@ TEST_CASE("a buyer that may exist is deleted, although its repeated call was rej
     world world;
     add_small_course(world);
     const auto anna = world.add_user(101);
-    world.stub.next = {failure_mode::bad_gateway_after, failure_mode::not_found};
+    world.stub.next_faults = {failure_mode::bad_gateway_after, failure_mode::not_found};
     world.hold_retries();
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.wait_for_unknown_outcome();
         world.expire_call_claims();
         co_await world.wait_for_grant_state(anna, 11, "failed");
-        const auto request = co_await world.request_manual_change(anna, 11, false);
+        const auto request = co_await world.request_manual_change(anna, 11, /*is_grant=*/false);
         co_await world.until("revoked", [&] { return world.request_state(request) == "done"; });
         CHECK(world.stub.count_buyers("SUB11") == 0);
     });
@@ -185,7 +185,7 @@ TEST_CASE("a call interrupted by a crash is retried when its claim expires")
         const int before = world.stub.calls["addbuyer"];
         world.run_scenario([&]() -> async::task<void> {
             co_await world.deliver(world::pass_event(101, 11), "boomstream-grant.passes");
-            co_await world.until("looked at",
+            co_await world.until("reconciled",
                 [&] { return world.query_number("select count(*) from access.reconcile_queue") == 0; });
             // Nobody touches it while it may still be in progress.
             CHECK(world.grant_states_of(anna, 11) == "requested");
@@ -205,12 +205,12 @@ TEST_CASE("a revoke waits for a grant whose outcome is unknown")
     world world;
     add_small_course(world);
     const auto anna = world.add_user(101);
-    world.stub.next = {failure_mode::bad_gateway_after};
+    world.stub.next_faults = {failure_mode::bad_gateway_after};
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.wait_for_unknown_outcome();
-        const auto request = co_await world.request_manual_change(anna, 11, false);
-        co_await world.until("looked at",
+        const auto request = co_await world.request_manual_change(anna, 11, /*is_grant=*/false);
+        co_await world.until("reconciled",
             [&] { return world.query_number("select count(*) from access.reconcile_queue") == 0; });
         CHECK(world.grant_states_of(anna, 11) == "requested");
         CHECK(world.request_state(request) == "pending");
@@ -232,8 +232,8 @@ TEST_CASE("a revoke whose outcome is unknown is retried when nothing can be in p
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
-        world.stub.next = {failure_mode::bad_gateway_after};
-        const auto request = co_await world.request_manual_change(anna, 11, false);
+        world.stub.next_faults = {failure_mode::bad_gateway_after};
+        const auto request = co_await world.request_manual_change(anna, 11, /*is_grant=*/false);
         co_await world.until("deleted there", [&] { return world.stub.calls["deletebuyer"] == 1; });
         co_await world.until("answer read", [&] {
             return world.query_number(

@@ -16,7 +16,7 @@ TEST_CASE("a Stepik ID entered by an author unlocks videos only in that author's
         " set stepik_id_scope_course_ids = '{1}'"); // not the course in which this Stepik ID is enrolled
     world.run_scenario([&]() -> async::task<void> {
         co_await world.record_and_deliver_pass(101, 11);
-        co_await world.until("looked at", [&] {
+        co_await world.until("reconciled", [&] {
             return world.query_number("select count(*) from access.students") == 1 && world.is_idle();
         });
         CHECK(world.query_number("select count(*) from access.v_grants") == 0);

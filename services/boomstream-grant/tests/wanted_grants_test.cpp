@@ -17,7 +17,7 @@ TEST_CASE("after_days returns its unlock date, so that a recheck is scheduled")
 TEST_CASE("a manual lock reports its actor and reason")
 {
     world world;
-    world.manual[12] = make_manual_decision(false);
+    world.manual[12] = manual_lock();
     CHECK(world.decision_for(12).detail == "revoked by anna: because");
 }
 
@@ -34,7 +34,7 @@ TEST_CASE("a purchased grant names its entitling slice, and ends only with that 
     CHECK(decision.grants[0].priority == call_priority::fresh);
 
     world.progress.entitlements.clear();
-    world.held[12] = {true, t0 - 1h, false, true};
+    world.held[12] = held_by_purchase;
     CHECK(world.decision_for(12).has_lost_access);
     CHECK(world.decision_for(12).detail ==
           "The entitlement that granted access has ended. Unlocks when all tasks in the lesson are passed "
@@ -52,12 +52,12 @@ TEST_CASE("a closure outweighs passes, purchases and manual grants, but locks an
     world.progress.closed_at = t0;
     pass_lesson(world, 12);
     world.progress.entitlements = {gift_entitlement(12)};
-    world.manual[12] = make_manual_decision(true);
+    world.manual[12] = manual_grant();
     CHECK(world.decision_for(12).reason == reason::course_closed);
     CHECK(world.decision_for(12).grants.empty());
-    world.manual[12] = make_manual_decision(false);
+    world.manual[12] = manual_lock();
     CHECK(world.decision_for(12).reason == reason::locked_manually);
-    world.held[13] = {true, t0 - 1h, false, true};
+    world.held[13] = held_by_purchase;
     CHECK(world.decision_for(13).has_lost_access);
 }
 
@@ -65,7 +65,7 @@ TEST_CASE("in a paid course a pass keeps its timestamps, and its grant ends with
 {
     world world;
     require_purchase_since(world);
-    world.progress.entitlements = {purchase_entitlement(0)}; // two hours ago
+    world.progress.entitlements = {purchase_entitlement(every_lesson)}; // two hours ago
     pass_lesson(world, 12);
     auto decision = world.decision_for(12);
     REQUIRE(decision.grants.size() == 1);
@@ -78,12 +78,12 @@ TEST_CASE("in a paid course a pass keeps its timestamps, and its grant ends with
     CHECK_FALSE(decision.grants.at(0).seen_at);
     CHECK(decision.grants.at(0).priority == call_priority::fresh);
 
-    world.manual[12] = make_manual_decision(true); // lasts longer
+    world.manual[12] = manual_grant(); // lasts longer
     CHECK_FALSE(world.decision_for(12).grants.at(0).entitled_by);
 
     world.manual.clear();
     world.progress.entitlements.clear();
-    world.held[12] = {true, t0 - 1h, false, true};
+    world.held[12] = held_by_purchase;
     CHECK(world.decision_for(12).has_lost_access);
     CHECK(world.decision_for(12).reason == reason::purchase_required);
 }
@@ -126,7 +126,7 @@ TEST_CASE("backfill: found by the first sweep, or older than the account or the 
         return decision.grants[0].priority;
     };
     world sample;
-    sample.progress.passed[12] = passed_at(t0 - 1h, true);
+    sample.progress.passed[12] = passed_at(t0 - 1h, /*backfill=*/true);
     CHECK(priority_of(sample, 12) == call_priority::backfill);
 
     sample = world{};
@@ -145,13 +145,13 @@ TEST_CASE("backfill: found by the first sweep, or older than the account or the 
     CHECK(priority_of(sample, 12) == call_priority::backfill);
 
     sample = world{};
-    sample.progress.passed[13] = passed_at(t0 - 1h, true);
+    sample.progress.passed[13] = passed_at(t0 - 1h, /*backfill=*/true);
     // A lesson unlocked by an old pass is backfill too.
     CHECK(priority_of(sample, 21) == call_priority::backfill);
 
     sample = world{};
     sample.account.linked_at = t0;
-    sample.manual[12] = make_manual_decision(true);
+    sample.manual[12] = manual_grant();
     const auto d = sample.decision_for(12);
     CHECK(d.grants[0].cause == grant_cause::manual); // a manual grant is never backfill
     CHECK(d.grants[0].priority == call_priority::fresh);
@@ -166,7 +166,7 @@ TEST_CASE("decisions come in course order, and every lesson has one")
     CHECK(ids == std::vector<std::int64_t>{11, 12, 13, 21, 22, 23});
 }
 
-TEST_CASE("a date delays the rule of its lesson and of the lessons that follow it, and nothing else")
+TEST_CASE("a date delays its lesson and those that follow it, unless the lesson is given, free or unlocked")
 {
     world world;
     const auto date = t0 + 48h;
@@ -180,9 +180,9 @@ TEST_CASE("a date delays the rule of its lesson and of the lessons that follow i
     SECTION("a purchase that follows the rules waits, too")
     {
         require_purchase_since(world);
-        world.progress.entitlements.push_back(purchase_entitlement(0));
+        world.progress.entitlements.push_back(purchase_entitlement(every_lesson));
         CHECK(world.decision_for(13).reason == reason::scheduled);
-        world.progress.entitlements = {gift_entitlement(0)};
+        world.progress.entitlements = {gift_entitlement(every_lesson)};
     }
     SECTION("the date comes")
     {
@@ -190,7 +190,7 @@ TEST_CASE("a date delays the rule of its lesson and of the lessons that follow i
     }
     SECTION("a manual grant")
     {
-        world.manual[13] = make_manual_decision(true);
+        world.manual[13] = manual_grant();
     }
     SECTION("a free lesson")
     {
@@ -200,5 +200,6 @@ TEST_CASE("a date delays the rule of its lesson and of the lessons that follow i
     {
         world.held[13].confirmed = true;
     }
+    // Each section ends with a change that unlocks the lesson.
     CHECK(world.decision_for(13).open);
 }

@@ -19,13 +19,13 @@ struct show_changed
 
     // "course/<id>"
     std::string subject() const { return events::subject_of_course(course_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("show_id", show_id);
-        members.id("course_id", course_id);
-        members.text("title", title);
-        members.time("starts_at", starts_at);
-        members.flag("is_cancelled", is_cancelled);
+        fields.uuid("show_id", show_id);
+        fields.id("course_id", course_id);
+        fields.text("title", title);
+        fields.time("starts_at", starts_at);
+        fields.flag("is_cancelled", is_cancelled);
     }
 };
 

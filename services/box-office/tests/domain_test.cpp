@@ -77,8 +77,8 @@ TEST_CASE("a refund follows the schedule or needs the seller's approval", "[tick
         ticket ticket;
         ticket.can_return = true;
         ticket.is_cancelled = test_case.is_cancelled;
-        const refund_policy policy{
-            true, {test_case.price, base::parse_currency("RUB").value()}, test_case.percent};
+        const refund_policy policy{/*is_per_ticket=*/true,
+            {test_case.price, base::parse_currency("RUB").value()}, test_case.percent};
         const auto terms = calculate_refund_terms(ticket, policy, {});
         CHECK(terms.amount.parts == test_case.refund);
         CHECK(terms.needs_approval == test_case.needs_approval);

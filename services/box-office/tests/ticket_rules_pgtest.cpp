@@ -151,7 +151,7 @@ TEST_CASE("a ticket admits once on each of the venue's days", "[entrance]")
         " select md5('A')::uuid, show_id, 'A', 'a', false from tickets.shows");
     // In Sydney, midnight in UTC is late in the morning, and 6 April 2025 had 25 hours.
     const auto local = [](const std::string& time) { return "'2025-04-" + time + " Australia/Sydney'"; };
-    const auto lasts = [&](const std::string& from, const std::string& until) {
+    const auto set_show_dates_sql = [&](const std::string& from, const std::string& until) {
         return "update tickets.shows set time_zone = 'Australia/Sydney', starts_at = " + local(from) +
                ", ends_at = " + local(until) + ";";
     };
@@ -159,7 +159,7 @@ TEST_CASE("a ticket admits once on each of the venue's days", "[entrance]")
         return "select rejection_reason from tickets.record_scan(md5('A')::uuid, gen_random_uuid(), 1, 1, true, " +
                local(time) + ")";
     };
-    const auto workshop = lasts("05 09:00", "07 18:00");
+    const auto workshop = set_show_dates_sql("05 09:00", "07 18:00");
     testkit::check_sql_cases(school, "box-office", "select ordinal from tickets.entries order by scanned_at",
         {
             {"the next morning", workshop + scan("05 17:00"), scan("06 08:30"), "()", "(1) (1)"},
@@ -170,20 +170,21 @@ TEST_CASE("a ticket admits once on each of the venue's days", "[entrance]")
             {"yesterday's offline scan", workshop + scan("06 09:00"), scan("05 09:00"), "()", "(1) (1)"},
             {"the night after the end", workshop + scan("07 09:00"), scan("08 00:00"), "(duplicate)",
                 "(1) (2)"},
-            {"a party", lasts("04 22:00", "05 06:00") + scan("04 23:00"), scan("05 01:00"), "(duplicate)",
-                "(1) (2)"},
-            {"an evening and a morning", lasts("04 18:00", "05 12:00") + scan("04 18:00"), scan("05 09:00"),
-                "()", "(1) (1)"},
+            {"a party", set_show_dates_sql("04 22:00", "05 06:00") + scan("04 23:00"), scan("05 01:00"),
+                "(duplicate)", "(1) (2)"},
+            {"an evening and a morning", set_show_dates_sql("04 18:00", "05 12:00") + scan("04 18:00"),
+                scan("05 09:00"), "()", "(1) (1)"},
         });
     testkit::check_sql_cases(school, "box-office", "select count(*) from tickets.entries where ordinal = 1",
         {{"the bound on scans is per day",
-            lasts("01 09:00", "14 18:00") +
+            set_show_dates_sql("01 09:00", "14 18:00") +
                 "select tickets.record_scan(md5('A')::uuid, gen_random_uuid(), 1, 1, true, " +
                 local("01 09:00") + "::timestamptz + n * interval '1 day') from generate_series(0, 12) n",
             scan("14 09:00"), "()", "(14)"}});
 }
 
-TEST_CASE("what was used to watch cannot be returned", "[tickets][with-stage]")
+TEST_CASE(
+    "a ticket or season pass that was used to watch the stream cannot be returned", "[tickets][with-stage]")
 {
     school_fixture school;
     school.add_show("is_live = true");
@@ -240,13 +241,13 @@ TEST_CASE("staff who cannot edit a show do not get its join link", "[tickets]")
     const auto id =
         base::to_string(school.add_show("is_online = true, join_url = 'https://example.org/room42'").show_id);
     for (const std::string role : {"admin", "support", "ops"}) {
-        auto who = school.add_person();
-        who.roles = {role};
+        auto staff_member = school.add_person();
+        staff_member.roles = {role};
         for (const auto& path :
             {std::string("/v1/shows"), "/v1/shows/" + id, "/admin/events/" + id + "/edit"})
         {
             INFO(role << " " << path);
-            CHECK((school.gateway.get(who, path).text.find("room42") != std::string::npos) ==
+            CHECK((school.gateway.get(staff_member, path).text.find("room42") != std::string::npos) ==
                   (role == "admin"));
         }
     }

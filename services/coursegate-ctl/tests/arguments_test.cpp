@@ -148,6 +148,7 @@ TEST_CASE("a usage line says what a command takes")
     const auto usage =
         parse_usage("grants unlock USER LESSON --message-to-student TEXT [--course ID] [--limit N] [--yes]");
     CHECK(usage.name == "grants unlock");
+    // "!" marks a required argument, and "?" a switch.
     std::string all;
     for (const auto& w : usage.args)
         all += w.field + (w.flag.empty() ? "" : " by " + w.flag) + (w.is_required ? "!" : "") +
@@ -159,7 +160,7 @@ TEST_CASE("a usage line says what a command takes")
     CHECK(parse_usage("users rotate-code USER").name == "users rotate-code");
 }
 
-TEST_CASE("a command is the one with the longest name")
+TEST_CASE("the command with the longest matching name is chosen")
 {
     std::vector<std::string> argv{"users", "add", "anna@example.org"};
     CHECK(match_command(argv)->name == "users add");

@@ -1,5 +1,5 @@
-// Logs in to a broker with what definitions gives each daemon: everything works that the daemon must do, and nothing
-// else.
+// Logs in to a broker with the permissions that broker_definitions() gives each daemon. They allow the daemon's own
+// work, and nothing else.
 #include "commands/broker_definitions.hpp"
 
 #include "coursegate/amqp/consumer.hpp"
@@ -99,7 +99,7 @@ std::string error_message_of(F attempt)
     catch (const std::exception& e) {
         return e.what();
     }
-    return "nobody minded";
+    return "(no exception)";
 }
 
 } // namespace
@@ -112,21 +112,21 @@ TEST_CASE(
         return;
     }
     const auto complete_topology = slices::full_topology();
-    const std::string orders = "boomstream-grant.requests";
+    const std::string request_queue = "boomstream-grant.requests";
     testkit::broker broker(complete_topology);
-    const logins as(broker);
-    const auto full = broker.prefix() + "." + orders;
+    const logins daemon_logins(broker);
+    const auto prefixed_queue = broker.prefix() + "." + request_queue;
 
     boost::asio::io_context loop;
     const auto topology = [](const char* service) { return slices::topology_of(slices::find(service)); };
     amqp::publisher gateway(
-        loop.get_executor(), as.settings_of_service("web-gateway"), topology("web-gateway"));
-    amqp::publisher copies(
-        loop.get_executor(), as.settings_of_service("boomstream-grant"), topology("boomstream-grant"));
+        loop.get_executor(), daemon_logins.settings_of_service("web-gateway"), topology("web-gateway"));
+    amqp::publisher copies(loop.get_executor(), daemon_logins.settings_of_service("boomstream-grant"),
+        topology("boomstream-grant"));
     std::vector<int> attempts;
     events::subscriptions subscriptions;
     subscriptions.on_any(
-        orders, "test.on_any", [&](events::message_context& ctx) -> async::task<events::verdict> {
+        request_queue, "test.on_any", [&](events::message_context& ctx) -> async::task<events::verdict> {
             attempts.push_back(ctx.attempt);
             if (attempts.size() == 1)
                 co_return events::verdict::retry(1s, "once more");
@@ -134,9 +134,9 @@ TEST_CASE(
                 co_return events::verdict::dead_letter("no");
             co_return events::verdict::ack();
         });
-    amqp::consumer consumer(loop.get_executor(), as.settings_of_service("boomstream-grant"),
+    amqp::consumer consumer(loop.get_executor(), daemon_logins.settings_of_service("boomstream-grant"),
         topology("boomstream-grant"), subscriptions, copies);
-    auto play = [&]() -> async::task<void> {
+    auto run_scenario = [&]() -> async::task<void> {
         co_await gateway.start();
         co_await copies.start();
         co_await consumer.start();
@@ -144,34 +144,34 @@ TEST_CASE(
         CHECK(ready);
         // As after an update whose new event the broker does not know: it is rejected, and does not block other
         // events.
-        std::vector<events::outgoing> anothers{message_of(events::lesson_passed{})};
-        const auto refused = co_await gateway.publish(anothers);
+        std::vector<events::outgoing> foreign_events{message_of(events::lesson_passed{})};
+        const auto refused = co_await gateway.publish(foreign_events);
         CHECK(refused[0] == events::delivery::refused);
         std::vector<events::outgoing> batch{audit_event()};
         const auto sent = co_await gateway.publish(batch);
         CHECK(sent[0] == events::delivery::confirmed);
         const bool retried = co_await testkit::eventually_async(20s, [&] { return attempts.size() == 2; });
         CHECK(retried);
-        amqp::inspector staff(as.settings_of_service("web-gateway"));
+        amqp::inspector staff(daemon_logins.settings_of_service("web-gateway"));
         const bool parked = co_await testkit::eventually_async(
-            20s, [&] { return staff.queue_depth(full + ".dead").value_or(0) == 1; });
+            20s, [&] { return staff.queue_depth(prefixed_queue + ".dead").value_or(0) == 1; });
         CHECK(parked);
-        const auto dead = staff.peek(full + ".dead", 10);
+        const auto dead = staff.peek(prefixed_queue + ".dead", 10);
         CHECK(dead.size() == 1);
-        amqp::dead_letters(as.settings_of_service("web-gateway"))
-            .request_redrive(orders, {dead.at(0).message_id});
+        amqp::dead_letters(daemon_logins.settings_of_service("web-gateway"))
+            .request_redrive(request_queue, {dead.at(0).message_id});
         const bool redriven = co_await testkit::eventually_async(20s, [&] { return attempts.size() == 3; });
         CHECK(redriven);
         co_await consumer.stop();
         co_await copies.stop();
         co_await gateway.stop();
     };
-    testkit::run(loop, play, 120s);
+    testkit::run(loop, run_scenario, 120s);
     CHECK(attempts == std::vector<int>{1, 2, 1});
 
     for (const auto& slice : slices::all()) {
         INFO("as " << slice.service);
-        const auto login = as.settings_of_service(slice.service);
+        const auto login = daemon_logins.settings_of_service(slice.service);
         const auto refused = Catch::Contains("ACCESS_REFUSED");
         CHECK_THAT(error_message_of([&] { amqp::declare_topology(login, complete_topology); }), refused);
         CHECK_THAT(error_message_of([&] { amqp::delete_topology(login, complete_topology); }), refused);
@@ -185,13 +185,14 @@ TEST_CASE(
                 const auto queue = broker.prefix() + "." + other.queues[0].name;
                 CHECK_THAT(error_message_of([&] { amqp::inspector(login).peek(queue, 1); }), refused);
             }
-            const auto news =
+            const auto foreign_key =
                 std::find_if(other.publishes.begin(), other.publishes.end(), [&](const auto& key) {
                     return std::find(slice.publishes.begin(), slice.publishes.end(), key) ==
                            slice.publishes.end();
                 });
-            if (news != other.publishes.end())
-                CHECK_THAT(error_message_of([&] { amqp::inspector(login).publish(*news, forged); }), refused);
+            if (foreign_key != other.publishes.end())
+                CHECK_THAT(
+                    error_message_of([&] { amqp::inspector(login).publish(*foreign_key, forged); }), refused);
         }
     }
     amqp::inspector inspector(broker.settings());
@@ -210,11 +211,11 @@ TEST_CASE(
     const amqp::topology no_queues;
     testkit::broker broker(no_queues);
     amqp::delete_topology(broker.settings(), no_queues);
-    const logins as(broker);
+    const logins daemon_logins(broker);
 
     amqp::declare_topology(broker.settings(), no_queues);
     amqp::declare_topology(broker.settings(), no_queues);
 
     CHECK(rabbitmqctl("eval '[_, _] = rabbit_auth_backend_internal:list_user_topic_permissions(<<\"" +
-                      as.users.at("web-gateway").user + "\">>).'"));
+                      daemon_logins.users.at("web-gateway").user + "\">>).'"));
 }

@@ -136,7 +136,7 @@ struct running_site
     testkit::database database;
     terminal shell{slices::full_topology()};
     std::string port = std::to_string(testkit::free_port());
-    std::map<std::string, std::string> settings; // of who calls it
+    std::map<std::string, std::string> settings; // with which coursegate-ctl reaches this gateway
     std::optional<testkit::process> gateway;
 };
 
@@ -181,7 +181,7 @@ struct idle_workers
 
 TEST_CASE("migrate brings an empty system up, and a second run finds nothing to do", "[with-all]")
 {
-    testkit::database database(false);
+    testkit::database database(/*migrated=*/false);
     terminal shell(amqp::topology{});
     const auto first = shell.run_ctl({"migrate"}, database.url());
     INFO(first.output);
@@ -421,30 +421,30 @@ TEST_CASE("the first admin is created once and gets a sign-in link")
     from accounts.audit_log order by id desc limit 1)") == "0 second_factor.reset: the phone is gone");
     CHECK(shell.run_ctl({"reset-2fa", "olga+school@example.org"}, {}, settings).code == 2); // no reason
 
-    const auto does = [&](std::vector<std::string> argv) {
+    const auto run_command = [&](std::vector<std::string> argv) {
         return shell.run_ctl(std::move(argv), {}, settings);
     };
-    const auto tried = does({"users", "add", "anna@example.org", "--first-name", "Anna", "--dry-run"});
+    const auto tried = run_command({"users", "add", "anna@example.org", "--first-name", "Anna", "--dry-run"});
     INFO(tried.output);
     CHECK(tried.contains("email: – → anna@example.org"));
     CHECK(tried.contains("nothing was changed"));
-    CHECK(does({"users", "anna"}).contains("none"));
-    CHECK(does({"users", "add", "anna@example.org", "--first-name", "Anna"}).contains("boom_code"));
-    CHECK(does({"users", "anna"}).contains("anna@example.org  Anna"));
+    CHECK(run_command({"users", "anna"}).contains("none"));
+    CHECK(run_command({"users", "add", "anna@example.org", "--first-name", "Anna"}).contains("boom_code"));
+    CHECK(run_command({"users", "anna"}).contains("anna@example.org  Anna"));
     // A similar user does not match either.
-    CHECK(does({"users", "add-role", "nna@example.org", "ops"}).contains("no user matches"));
-    CHECK(does({"users", "add-role", "anna", "ops"}).contains("specify the full email"));
-    CHECK(does({"users", "add-role", "anna@example.org", "ops"}).code == 0);
-    CHECK(does({"users", "staff"}).contains("ops    –  anna@example.org"));
-    CHECK(does({"users", "lessons", "example.org"}).contains("matches several users"));
-    CHECK(does({"users", "erase", "anna@example.org", "--reason", "ANNA asked for it"})
+    CHECK(run_command({"users", "add-role", "nna@example.org", "ops"}).contains("no user matches"));
+    CHECK(run_command({"users", "add-role", "anna", "ops"}).contains("specify the full email"));
+    CHECK(run_command({"users", "add-role", "anna@example.org", "ops"}).code == 0);
+    CHECK(run_command({"users", "staff"}).contains("ops    –  anna@example.org"));
+    CHECK(run_command({"users", "lessons", "example.org"}).contains("matches several users"));
+    CHECK(run_command({"users", "erase", "anna@example.org", "--reason", "ANNA asked for it"})
             .contains("must not contain the name"));
-    const auto dry_run = does({"users", "erase", "anna@example.org", "--reason", "asked for it"});
+    const auto dry_run = run_command({"users", "erase", "anna@example.org", "--reason", "asked for it"});
     CHECK(dry_run.contains("run again with --yes"));
-    CHECK(does({"users", "erase", "anna@example.org", "--reason", "asked for it", "--yes", "--json"})
+    CHECK(run_command({"users", "erase", "anna@example.org", "--reason", "asked for it", "--yes", "--json"})
             .contains(R"("dry_run": false)"));
-    CHECK(does({"users", "anna"}).contains("none"));
-    CHECK(does({"users", "erase"}).code == 2);
+    CHECK(run_command({"users", "anna"}).contains("none"));
+    CHECK(run_command({"users", "erase"}).code == 2);
     CHECK(site.gateway->stop() == 0);
 }
 
@@ -473,11 +473,11 @@ TEST_CASE("importing from the legacy system twice creates no duplicates")
             "select (select count(*) from accounts.users) || ', ' || (select count(*) from catalog.lesson_media)");
     };
 
-    const auto looked = move("");
-    CHECK(looked.contains("users 6 (emil at example.org): "));
-    CHECK(looked.contains("users: 5 new, 0 to update, 0 unchanged, 2 rejected"));
-    CHECK(looked.contains("videos: 2 new, 0 unchanged, 0 skipped"));
-    CHECK(looked.contains("Nothing was changed"));
+    const auto preview = move("");
+    CHECK(preview.contains("users 6 (emil at example.org): "));
+    CHECK(preview.contains("users: 5 new, 0 to update, 0 unchanged, 2 rejected"));
+    CHECK(preview.contains("videos: 2 new, 0 unchanged, 0 skipped"));
+    CHECK(preview.contains("Nothing was changed"));
     CHECK(state() == "1, 0");
     CHECK(move("--yes").contains("5 created"));
     CHECK(state() == "6, 2");
@@ -499,7 +499,7 @@ TEST_CASE("SECRET_KEY is rotated step by step when the daemons are restarted man
         std::ifstream in(file);
         return ctl::parse_settings(std::string{std::istreambuf_iterator<char>(in), {}}).at("SECRET_KEY");
     };
-    const auto restarted = [&] { // what a daemon does with its secrets; returns a name that has to stay
+    const auto restart_daemon = [&] { // re-encrypts as a daemon does; returns an HMAC that must not change
         const auto& slice = slices::find("guest-list");
         base::keyring keys{base::secret{setting()}};
         boost::asio::io_context loop;
@@ -520,19 +520,19 @@ TEST_CASE("SECRET_KEY is rotated step by step when the daemons are restarted man
         CHECK(done.code == 0);
         return done;
     };
-    const auto name = restarted();
+    const auto lookup_hmac = restart_daemon();
     CHECK(rotate({"--dry-run"}).contains("re-encrypted: 1."));
     CHECK(setting() == old);
 
     CHECK(rotate().contains("restart every daemon, then run this command again"));
     CHECK(setting().starts_with(old + ",")); // every daemon knows the key before any encrypts with it
-    CHECK(restarted() == name);
+    CHECK(restart_daemon() == lookup_hmac);
     CHECK(rotate().contains("restart every daemon, then run this command again"));
     CHECK(setting().ends_with("," + old));
-    CHECK(restarted() == name);
+    CHECK(restart_daemon() == lookup_hmac);
     CHECK(rotate().contains("the old key is no longer in use"));
     CHECK(setting().find(',') == std::string::npos);
     CHECK(setting() != old);
-    CHECK(restarted() == name);
+    CHECK(restart_daemon() == lookup_hmac);
     std::filesystem::remove(file);
 }

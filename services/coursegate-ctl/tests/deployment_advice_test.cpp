@@ -11,7 +11,7 @@ using ctl::advice_for_deployment;
 
 namespace {
 
-struct forms
+struct deployment_settings
 {
     const ctl::setting_values package;
     const ctl::setting_values managed{{"MIGRATE_DATABASE_URL", "postgresql://owner@db.example.org/school"}};
@@ -40,7 +40,7 @@ std::vector<std::string> possible_advice()
 
 } // namespace
 
-TEST_CASE_METHOD(forms, "advice fits the deployment")
+TEST_CASE_METHOD(deployment_settings, "advice fits the deployment")
 {
     const std::string restart = "systemctl restart coursegate@keep-queues";
     CHECK(advice_for_deployment(package, restart) == restart);
@@ -60,20 +60,21 @@ TEST_CASE_METHOD(forms, "advice fits the deployment")
     const std::string backup = "coursegate-ctl backup setup /mnt/backups";
     CHECK(advice_for_deployment(package, backup) == backup);
     CHECK(advice_for_deployment(compose, backup) == "./backup setup /mnt/backups");
-    for (const auto& form : {managed, single, kubernetes}) {
-        CHECK_FALSE(ctl::has_own_database(form));
-        CHECK_THAT(advice_for_deployment(form, backup), Catch::Contains("database provider"));
+    for (const auto& deployment : {managed, single, kubernetes}) {
+        CHECK_FALSE(ctl::has_own_database(deployment));
+        CHECK_THAT(advice_for_deployment(deployment, backup), Catch::Contains("database provider"));
     }
 }
 
-TEST_CASE_METHOD(forms, "no advice in a container needs a command that works only with the package")
+TEST_CASE_METHOD(
+    deployment_settings, "no advice in a container needs a command that works only with the package")
 {
     const auto all = possible_advice();
     REQUIRE_THAT(all, Catch::VectorContains(std::string("systemctl restart postgresql")));
     for (const auto& advice : all)
-        for (const auto& form : {compose, single, kubernetes})
+        for (const auto& deployment : {compose, single, kubernetes})
             for (const auto* command :
                 {"systemctl", "journalctl", "runuser", "timedatectl", "rabbitmq-diagnostics",
                     "coursegate-ctl setup", "coursegate-ctl backup", "coursegate-ctl upgrade"})
-                CHECK_THAT(advice_for_deployment(form, advice), !Catch::StartsWith(command));
+                CHECK_THAT(advice_for_deployment(deployment, advice), !Catch::StartsWith(command));
 }

@@ -31,10 +31,10 @@ std::string dump_to_string(db::session& owner)
 std::int64_t load_from_string(
     db::session& owner, const std::string& dump, const base::keyring& keys, bool replaces)
 {
-    ctl::load_options order;
-    order.open = [&] { return std::make_unique<std::istringstream>(dump); };
-    order.replaces = replaces;
-    return ctl::load_dump(owner, keys, order);
+    ctl::load_options options;
+    options.open = [&] { return std::make_unique<std::istringstream>(dump); };
+    options.replaces = replaces;
+    return ctl::load_dump(owner, keys, options);
 }
 
 // Without one table, and with other definitions than ours.
@@ -54,7 +54,7 @@ TEST_CASE("a dump from an earlier version is restored byte for byte, and migrate
     "[slow][with-all]")
 {
     const auto keys = make_keyring('k');
-    testkit::database old(false);
+    testkit::database old(/*migrated=*/false);
     db::migrate(old.owner(), earlier_migrations());
     const auto ciphertext = base::to_hex(
         keys.encrypt({"accounts.users", "boom_code_ciphertext", "x"}, base::secret{"123456789"}));
@@ -74,15 +74,16 @@ TEST_CASE("a dump from an earlier version is restored byte for byte, and migrate
 
     testkit::database fresh;
     auto& owner = fresh.owner();
-    CHECK_THROWS_WITH(load_from_string(owner, dump, make_keyring('x'), false), Catch::Contains("SECRET_KEY"));
+    CHECK_THROWS_WITH(
+        load_from_string(owner, dump, make_keyring('x'), /*replaces=*/false), Catch::Contains("SECRET_KEY"));
     owner.execute_plain(
         "insert into accounts.users (id, email) values (gen_random_uuid(), 'boris@example.org')");
-    CHECK_THROWS_WITH(load_from_string(owner, dump, keys, false), Catch::Contains("1 users"));
-    CHECK_THROWS_WITH(
-        load_from_string(owner, dump.substr(0, dump.size() - 20), keys, true), Catch::Contains("corrupt"));
+    CHECK_THROWS_WITH(load_from_string(owner, dump, keys, /*replaces=*/false), Catch::Contains("1 users"));
+    CHECK_THROWS_WITH(load_from_string(owner, dump.substr(0, dump.size() - 20), keys, /*replaces=*/true),
+        Catch::Contains("corrupt"));
     CHECK(fresh.query_number("select count(*) from accounts.users where email = 'boris@example.org'") == 1);
 
-    load_from_string(owner, dump, keys, true);
+    load_from_string(owner, dump, keys, /*replaces=*/true);
     CHECK(dump_to_string(owner) == dump);
     // Restored events are visible to log readers, and new events come after them. Readers wait for older open
     // transactions (xmin), possibly another test's on this server, so the ids must be below the server's latest.
@@ -102,18 +103,18 @@ TEST_CASE("a dump has the database's modules whatever MODULES says, and loads on
     "[modules]")
 {
     const slices::scoped_modules installed{slices::module_set{"guest-list"}};
-    testkit::database database(false);
+    testkit::database database(/*migrated=*/false);
     db::migrate(database.owner(), slices::migrations());
     database.sql(
         "insert into guests.guests (guest_id, course_id, email) values (gen_random_uuid(), 5, 'a@example.org')");
 
     const slices::scoped_modules none{slices::module_set{}};
     const auto dump = dump_to_string(database.owner());
-    CHECK_THROWS_WITH(load_from_string(database.owner(), dump, make_keyring('k'), true),
+    CHECK_THROWS_WITH(load_from_string(database.owner(), dump, make_keyring('k'), /*replaces=*/true),
         Catch::Contains("modules enable guest-list"));
 
     const slices::scoped_modules more{slices::module_set{"guest-list", "monitor"}};
-    load_from_string(database.owner(), dump, make_keyring('k'), true);
+    load_from_string(database.owner(), dump, make_keyring('k'), /*replaces=*/true);
     db::migrate(database.owner(), slices::migrations());
     CHECK(database.query_number("select count(*) from guests.guests") == 1);
     CHECK(database.query_number("select count(*) from monitor.outages") == 0);
@@ -124,6 +125,6 @@ TEST_CASE("a dump that was written with an edited migration is rejected", "[with
     testkit::database database;
     database.sql("update guests.schema_migrations set sha256 = 'other' where name = '0000_messaging.sql'");
     const auto dump = dump_to_string(database.owner());
-    CHECK_THROWS_WITH(load_from_string(database.owner(), dump, make_keyring('k'), true),
+    CHECK_THROWS_WITH(load_from_string(database.owner(), dump, make_keyring('k'), /*replaces=*/true),
         Catch::Contains("guests/0000_messaging.sql in the dump differs"));
 }

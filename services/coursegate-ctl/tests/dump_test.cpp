@@ -33,7 +33,7 @@ TEST_CASE("a truncated or modified dump is detected")
     writer.finish();
     const auto complete_dump = out.str();
     CHECK(read_error_of(complete_dump) == "none");
-    // Within a row.
+    // The first line has 17 bytes, so these cuts are within the second line and just before it.
     CHECK(read_error_of(complete_dump.substr(0, 20)) == "the dump is truncated after 1 lines");
     CHECK(read_error_of(complete_dump.substr(0, 17)) == "the dump is truncated after 1 lines");
     CHECK(read_error_of(complete_dump.substr(17)) == "the dump is modified or corrupt: checksum mismatch");

@@ -19,6 +19,7 @@ using namespace std::chrono_literals;
 namespace {
 
 // A gateway whose stream answers the n-th connection with the n-th text and then closes it.
+// The text "503" is sent as that status instead.
 class breaking_stream
 {
 public:

@@ -76,6 +76,7 @@ TEST_CASE("an invalid phone number or Stepik ID does not prevent importing the u
 
 TEST_CASE("the active password that lasts longest ends a legacy student's access")
 {
+    // Returns "<last day>|<why access has ended>". A password is {its last day or "" for none, whether it is active}.
     const auto describe = [](const std::vector<legacy_password>& passwords, bool is_denied = false) {
         const auto access = legacy_access_of(passwords, is_denied, "2026-01-02");
         return access.last_day + "|" + access.end_reason;

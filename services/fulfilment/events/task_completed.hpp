@@ -21,7 +21,7 @@ struct task_completed
 
     // "user/<uuid>"
     std::string subject() const { return events::subject_of_user(user_id); }
-    void list(auto& fields)
+    void visit_fields(auto& fields)
     {
         fields.uuid("task_id", task_id);
         fields.id("number", number);

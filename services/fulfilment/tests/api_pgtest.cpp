@@ -156,7 +156,7 @@ TEST_CASE("a long-polling worker is woken when a task arrives")
         co_await testkit::yield();
         fixture.submit_homework(anna);
         fixture.work.wake_waiting_workers(); // what main() does for a NOTIFY
-        co_await waiting.close(false);
+        co_await waiting.close(/*cancel=*/false);
     });
     CHECK(leased_tasks.size() == 1);
 }
@@ -179,7 +179,7 @@ TEST_CASE("legacy workers list tasks and report each of their statuses")
     for (const auto& t : tasks)
         platforms += t["post_data"]["platform"].get<std::string>() + " ";
     REQUIRE(platforms == "youtube instagram tiktok other other ");
-    CHECK(list(old, "limit=5") == tasks); // the response may have been lost
+    CHECK(list(old, "limit=5") == tasks); // a repeated call lists the same: a response may be lost
     CHECK(list(fixture.add_api_client(), "limit=1000").size() == 1);
 
     // "<HTTP status> <the task's state> <what the buyer reads>"
@@ -223,7 +223,7 @@ TEST_CASE("legacy workers list tasks and report each of their statuses")
               fixture.clara, "GET", "/api/stats/admin", "/api/stats/admin", 200)["total_posts"] == 0);
 }
 
-TEST_CASE("only listing tasks in the legacy API never makes a task a dead letter")
+TEST_CASE("a task that legacy workers only list never becomes a dead letter")
 {
     api_fixture fixture;
     fixture.add_tasks(1);

@@ -128,7 +128,7 @@ TEST_CASE("a renewal continues from the end: no day has two quotas, and none is 
     CHECK(boris.use_all_units(parse_time("2026-12-11T11:00:00Z"), "UTC") == 0);
 }
 
-TEST_CASE("before a package begins the buyer reads when, and after its end there is nothing to wait for")
+TEST_CASE("the next submission time is the start of a future package, and there is none after its last day")
 {
     const auto later = make_purchase("2026-12-24T10:00:00Z", "2026-12-25T10:00:00Z");
     greedy_buyer anna(1, {later});

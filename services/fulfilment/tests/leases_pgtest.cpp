@@ -45,7 +45,7 @@ TEST_CASE("a late report after the task was reassigned changes nothing, and is a
 
 TEST_CASE("a result that arrives after its lease is accepted once if the task was not reassigned")
 {
-    homework_fixture fixture(GENERATE(1, 3)); // the task is a dead letter by then, or waits
+    homework_fixture fixture(/*max_attempts=*/GENERATE(1, 3)); // the task is a dead letter by then, or waits
     fixture.add_tasks(2);
     const auto both = fixture.lease_tasks_as(fixture.wanda, 2);
     const auto task = both.at(0);
@@ -88,7 +88,7 @@ TEST_CASE("a lease that is extended does not run out")
 
 TEST_CASE("after its last attempt a task is a dead letter with its reason, until staff requeue it")
 {
-    homework_fixture fixture(3);
+    homework_fixture fixture(/*max_attempts=*/3);
     fixture.add_tasks(1);
     auto task = fixture.lease_tasks_as(fixture.wanda).at(0);
     CHECK(fixture.send_report(fixture.wanda, task, report_kind::failed, "no access").state ==
@@ -103,12 +103,12 @@ TEST_CASE("after its last attempt a task is a dead letter with its reason, until
           task_state::failed);
     CHECK(fixture.lease_tasks_as(fixture.willi).empty());
     CHECK(fixture.reload_task(task).result == "still none");
-    const auto send = [&] {
+    const auto requeue = [&] {
         fixture.transact(
             [&](db::transaction& tx) { requeue_task(tx, test_actor(), site::all_rights(), task.task_id); });
     };
-    send();
-    CHECK_THROWS_AS(send(), site::request_error);
+    requeue();
+    CHECK_THROWS_AS(requeue(), site::request_error);
     task = fixture.lease_tasks_as(fixture.willi).at(0);
     CHECK(task.failed_attempt_count == 0);
     CHECK(fixture.send_report(fixture.willi, task, report_kind::failed_permanently, "gone for good").state ==
@@ -179,17 +179,17 @@ TEST_CASE("a worker that lets a lease expire and is inactive for two lease perio
     fixture.add_tasks(2);
     fixture.lease_tasks_as(fixture.wanda);
     fixture.lease_tasks_as(fixture.willi);
-    const auto silent = [&] {
+    const auto count_unresponsive = [&] {
         return fixture.transact([](db::transaction& tx) { return flag_unresponsive_workers(tx); });
     };
     fixture.advance_time("15 minutes");
     fixture.expire_leases();
-    CHECK(silent() == 0); // one lease and a half
+    CHECK(count_unresponsive() == 0); // one lease and a half
     fixture.lease_tasks_as(fixture.willi);
     fixture.advance_time("6 minutes");
-    CHECK(silent() == 1);
-    CHECK(silent() == 1);
+    CHECK(count_unresponsive() == 1);
+    CHECK(count_unresponsive() == 1);
     CHECK(fixture.count_outbox_events("notification_requested") == "1");
     fixture.lease_tasks_as(fixture.wanda);
-    CHECK(silent() == 0);
+    CHECK(count_unresponsive() == 0);
 }

@@ -199,19 +199,19 @@ TEST_CASE(
     const auto token = fixture.query_value("select token from fulfilment.tasks");
     fixture.advance_time("2 hours");
     CHECK(fixture.expire_leases() == 1);
-    const auto give = [&] {
+    const auto post_feedback = [&] {
         return fixture.gateway.post(fixture.clara, task + "/result",
             {{"token", token}, {"decision", "done"}, {"result", "All is well."}});
     };
     SECTION("the task is unassigned")
     {
-        CHECK(give().status == 303);
+        CHECK(post_feedback().status == 303);
         CHECK(fixture.query_value("select state from fulfilment.tasks") == "done");
     }
     SECTION("the task is assigned to Willi")
     {
         CHECK(fixture.lease_tasks_as(fixture.willi).size() == 1);
-        const auto late = give();
+        const auto late = post_feedback();
         CHECK(late.status == 422);
         CHECK_THAT(late.text, Contains("All is well."));
         CHECK(fixture.query_value("select state from fulfilment.tasks") == "leased");
@@ -275,7 +275,7 @@ TEST_CASE("a member with the homework permission is notified of a submission, an
     CHECK_THAT(fixture.gateway.call(curator, "POST", "/v1/tasks/lease", "{}").text, Contains("ann/lists"));
 }
 
-TEST_CASE("the gateway is told to read only a buyer's file", "[pages]")
+TEST_CASE("the gateway's check before an upload succeeds only for a buyer of the package", "[pages]")
 {
     pages_fixture fixture;
     const auto path = "/homework/" + fixture.query_value("select package_id from fulfilment.packages");

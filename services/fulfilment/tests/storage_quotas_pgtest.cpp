@@ -23,6 +23,7 @@ struct upload_fixture : homework_fixture
         sell_package(buyer);
         return buyer;
     }
+    // A file of 0.4 MB, so a limit of 1 MB has room for two.
     submission_input make_upload() const
     {
         auto out = make_submission();
@@ -42,8 +43,8 @@ struct upload_fixture : homework_fixture
             REQUIRE(used.created);
             return "";
         }
-        catch (const site::request_error& no) {
-            return no.message();
+        catch (const site::request_error& error) {
+            return error.message();
         }
     }
     std::string file_count() { return query_value("select count(*) from fulfilment.files"); }
@@ -81,17 +82,22 @@ TEST_CASE("stored bytes are counted by buyer, package and author")
     const auto anna = fixture.add_buyer_with_package();
     const auto boris = fixture.add_buyer_with_package();
     for (int i = 0; i < 2; ++i)
-        REQUIRE(fixture.submission_error(anna, fixture.make_upload(), {1, 1, 1, 1}) == "");
-    CHECK_THAT(fixture.submission_error(anna, fixture.make_upload(), {1, 9, 9, 9}),
+        REQUIRE(fixture.submission_error(
+                    anna, fixture.make_upload(), {.buyer = 1, .package = 1, .author = 1, .all = 1}) == "");
+    CHECK_THAT(fixture.submission_error(
+                   anna, fixture.make_upload(), {.buyer = 1, .package = 9, .author = 9, .all = 9}),
         Catch::Contains("your file storage"));
-    CHECK_THAT(fixture.submission_error(boris, fixture.make_upload(), {1, 1, 9, 9}),
+    CHECK_THAT(fixture.submission_error(
+                   boris, fixture.make_upload(), {.buyer = 1, .package = 1, .author = 9, .all = 9}),
         Catch::Contains("This package"));
-    CHECK_THAT(
-        fixture.submission_error(boris, fixture.make_upload(), {1, 9, 9, 1}), Catch::Contains("The site"));
+    CHECK_THAT(fixture.submission_error(
+                   boris, fixture.make_upload(), {.buyer = 1, .package = 9, .author = 9, .all = 1}),
+        Catch::Contains("The site"));
     const auto alias = fixture.add_buyer_with_package();
     fixture.sql("update accounts.users set email = 'anna+' || id || '@example.org' where id in ('" +
                 fixture.uuid_text(anna.user_id) + "', '" + fixture.uuid_text(alias.user_id) + "')");
-    CHECK_THAT(fixture.submission_error(alias, fixture.make_upload(), {1, 9, 9, 9}),
+    CHECK_THAT(fixture.submission_error(
+                   alias, fixture.make_upload(), {.buyer = 1, .package = 9, .author = 9, .all = 9}),
         Catch::Contains("your file storage"));
 
     // The same author's package in another course.
@@ -103,9 +109,11 @@ TEST_CASE("stored bytes are counted by buyer, package and author")
         [&](db::transaction& tx) { save_package(tx, test_actor(), test_admin(), fixture.reviews); });
     fixture.sell_package(boris);
     const auto text_only = fixture.make_submission();
-    REQUIRE(fixture.submission_error(boris, text_only, {1, 1, 1, 1}) == "");
+    REQUIRE(
+        fixture.submission_error(boris, text_only, {.buyer = 1, .package = 1, .author = 1, .all = 1}) == "");
     fixture.sql("update fulfilment.packages set accepts_file = true");
-    CHECK_THAT(fixture.submission_error(boris, fixture.make_upload(), {1, 1, 1, 9}),
+    CHECK_THAT(fixture.submission_error(
+                   boris, fixture.make_upload(), {.buyer = 1, .package = 1, .author = 1, .all = 9}),
         Catch::Contains("Packages by this author"));
     CHECK(fixture.file_count() == "2");
     const auto usage = fixture.transact(
@@ -119,7 +127,8 @@ TEST_CASE("stored bytes are counted by buyer, package and author")
         "insert into fulfilment.lease_results (token, task_id, leased_at, ended_at, outcome, result) values (1, '" +
         fixture.uuid_text(text_only.task_id) + "', now(), now(), 'failed', repeat('x', 1000000))");
     fixture.transact([](db::transaction& tx) { measure_storage_usage(tx, {}); });
-    CHECK_THAT(fixture.submission_error(boris, fixture.make_submission(), {1, 1, 9, 9}),
+    CHECK_THAT(fixture.submission_error(
+                   boris, fixture.make_submission(), {.buyer = 1, .package = 1, .author = 9, .all = 9}),
         Catch::Contains("This package"));
 }
 
@@ -133,7 +142,7 @@ TEST_CASE("concurrent uploads do not exceed a quota together")
     auto settings = fixture.settings_as("fulfilment");
     settings.connections = 12;
     db::pool pool(loop.get_executor(), settings);
-    const storage_limits limits{9, 1, 9, 9};
+    const storage_limits limits{.buyer = 9, .package = 1, .author = 9, .all = 9};
     std::size_t next = 0;
     int refusals = 0;
     testkit::run(loop, [&]() -> async::task<void> {
@@ -153,7 +162,7 @@ TEST_CASE("concurrent uploads do not exceed a quota together")
                     ++refusals;
                 }
             });
-        co_await uploads.close(false);
+        co_await uploads.close(/*cancel=*/false);
         co_await pool.stop();
     });
     CHECK(refusals == 10);

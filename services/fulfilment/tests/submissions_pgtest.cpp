@@ -24,7 +24,7 @@ TEST_CASE(
     settings.connections = 16;
     db::pool pool(loop.get_executor(), settings);
     int created_count = 0;
-    int notified = 0;
+    int refused_with_next_time = 0;
     testkit::run(loop, [&]() -> async::task<void> {
         co_await pool.start();
         async::task_group attempts(loop.get_executor());
@@ -34,13 +34,14 @@ TEST_CASE(
                 const auto used = co_await pool.transact(
                     [&](db::transaction& tx) { return create_submission(tx, test_actor(), anna, params); });
                 created_count += used.created ? 1 : 0;
-                notified += !used.created && used.quota.next_submission_at > base::now() ? 1 : 0;
+                refused_with_next_time +=
+                    !used.created && used.quota.next_submission_at > base::now() ? 1 : 0;
             });
-        co_await attempts.close(false);
+        co_await attempts.close(/*cancel=*/false);
         co_await pool.stop();
     });
     CHECK(created_count == 2);
-    CHECK(notified == 62);
+    CHECK(refused_with_next_time == 62);
     CHECK(fixture.query_value("select count(*) from fulfilment.tasks") == "2");
     CHECK(fixture.count_outbox_events("homework_submitted") == "2");
 }
@@ -150,18 +151,18 @@ TEST_CASE("the data export has a buyer's submissions; account deletion erases th
             "select data->>'comment' from accounts.v_personal_data where slice = 'fulfilment' and user_id = '" +
             fixture.uuid_text(anna.user_id) + "'") == "Please look at the second exercise.");
     const auto boris = fixture.add_buyer();
-    const auto forget = [&](const buyer& buyer) {
+    const auto deliver_account_event = [&](const buyer& buyer) {
         fixture.transact([&](db::transaction& tx) {
             runtime::apply_hooks(tx, {.erase = anonymize_user_tasks}, buyer.user_id);
         });
     };
     fixture.transact([&](db::transaction& tx) { merge_account_data(tx, anna.user_id, boris.user_id); });
     CHECK(fixture.reload_task(task).user_id == boris.user_id);
-    forget(boris); // is still there
+    deliver_account_event(boris); // his account still exists, so nothing is erased
     CHECK(fixture.reload_task(task).state == task_state::waiting);
     fixture.sql("update accounts.users set deleted_at = now()");
-    forget(boris);
-    forget(boris);
+    deliver_account_event(boris);
+    deliver_account_event(boris);
     CHECK(fixture.reload_task(task).state == task_state::cancelled);
     CHECK(fixture.reload_task(task).comment == "");
     CHECK(fixture.reload_task(task).user_id != boris.user_id);

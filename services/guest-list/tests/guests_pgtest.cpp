@@ -319,9 +319,9 @@ TEST_CASE("an email address entered by another author does not make the account 
     CHECK(school.count_events("notification_requested") == "0");
     school.sql("update accounts.users set email = 'deleted', deleted_at = now() where id = '" + vera + "'");
     school.report_account_change(vera);
-    // The invitation leaves with the address.
+    // Erasing the account deletes the invitation to its address.
     CHECK(school.query_value("select count(*) from guests.guests") == "0");
-    // By the one who invites.
+    // An account that the inviting author created becomes a guest at once.
     school.add_user("egor@example.org", "user/" + base::to_string(school.clara.user_id));
     CHECK(school.invite("egor@example.org").status == 303);
     CHECK(school.count_events("entitlement_changed") == "1");
@@ -437,7 +437,7 @@ TEST_CASE("the last use of a link can't be taken twice")
     const auto second = GENERATE(true, false) ? first : base::new_uuid(); // a second tab, or somebody else
     site::actor by;
     by.principal = "test";
-    const auto accepts = [&](const std::function<void(db::transaction&)>& body) {
+    const auto run_on_new_pool = [&](const std::function<void(db::transaction&)>& body) {
         boost::asio::io_context loop;
         db::pool pool{loop.get_executor(), school.settings_as("guest-list")};
         testkit::run(loop, [&]() -> async::task<void> {
@@ -448,10 +448,11 @@ TEST_CASE("the last use of a link can't be taken twice")
     };
     std::future<void> other;
     bool has_waited = false;
-    accepts([&](db::transaction& tx) {
+    run_on_new_pool([&](db::transaction& tx) {
         redeem_link(tx, by, first, link_id);
-        other = std::async(std::launch::async,
-            [&] { accepts([&](db::transaction& later) { redeem_link(later, by, second, link_id); }); });
+        other = std::async(std::launch::async, [&] {
+            run_on_new_pool([&](db::transaction& later) { redeem_link(later, by, second, link_id); });
+        });
         // This transaction commits only when the other one is waiting for its lock.
         has_waited = testkit::eventually(std::chrono::seconds(10), [&] {
             return school.query_number(
@@ -470,11 +471,11 @@ TEST_CASE("the last use of a link can't be taken twice")
 TEST_CASE("the link form reports validation errors, and creates one link when submitted twice")
 {
     guest_list_fixture school;
-    const auto once = base::to_string(base::new_uuid());
+    const auto nonce = base::to_string(base::new_uuid());
     const auto send = [&](const char* course, const char* usage_limit, const char* expires) {
         return school.gateway.post(school.clara, "/admin/guests/new-link",
             {{"course", course}, {"usage_limit", usage_limit}, {"expires", expires}, {"until", "2090-01-31"},
-                {"nonce", once}});
+                {"nonce", nonce}});
     };
     CHECK(send("5", "0", "").status == 422);
     CHECK(send("5", "1001", "").text.find("value=\"1001\"") != std::string::npos);
@@ -492,7 +493,8 @@ TEST_CASE("the link form reports validation errors, and creates one link when su
             .text.find("up to 200") != std::string::npos);
 }
 
-TEST_CASE("the author is asked to contact any invited address, and its link admits one person")
+TEST_CASE(
+    "an invitation's page is the same whether or not the address has an account, and its link admits one")
 {
     guest_list_fixture school;
     const auto anna = school.new_visitor("anna@example.org");
@@ -589,12 +591,12 @@ TEST_CASE("API responses match openapi.yaml")
     CHECK(school.try_accept(
         school.new_visitor("telegram-7@no-mail.invalid"), url.substr(url.find("/invite/"))));
     const auto link_path = all_links + "/" + link.at("link_id").get<std::string>();
-    const auto session = ask("GET", all_links + "/{id}", link_path, 200).at("guests").at(0);
-    CHECK(session.at("email").is_null());
-    CHECK(
-        school.gateway
-            .call(school.clara, "DELETE", link_path + "/guests/" + session.at("guest_id").get<std::string>())
-            .status == 204);
+    const auto link_guest = ask("GET", all_links + "/{id}", link_path, 200).at("guests").at(0);
+    CHECK(link_guest.at("email").is_null());
+    CHECK(school.gateway
+              .call(school.clara, "DELETE",
+                  link_path + "/guests/" + link_guest.at("guest_id").get<std::string>())
+              .status == 204);
     CHECK(school.query_value("select count(*) from guests.v_entitlements") == "0");
     CHECK(school.gateway.call(school.clara, "DELETE", link_path).status == 204);
     CHECK(ask("GET", all_links, all_links, 200).at("links").at(0).at("state") == "disabled");

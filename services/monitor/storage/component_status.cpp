@@ -11,6 +11,7 @@ namespace {
 // A problem in one course concerns only its author; a component is broken when all courses have the problem. Two
 // failed runs of the canary student count too, whatever the daemons report. A cohort's unlock date queues many
 // grants at once; they do not count as late while some were confirmed in the last minute (`is_cohort_moving`).
+// `offset 0` keeps the test for a confirmed grant one lookup for each course (decision 109).
 constexpr db::statement select_broken{"monitor.select_broken", R"(
     with canary as (select (array_agg(component order by started_at desc))[1] as component from (select component, started_at from monitor.canary_runs
         where ended_at > now() - interval '15 minutes' order by started_at desc limit 2) last

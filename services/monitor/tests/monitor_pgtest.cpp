@@ -50,7 +50,7 @@ public:
         });
     }
 
-    // web-gateway writes it into the log.
+    // Appends an event to the event log, as web-gateway does. `at` is SQL.
     void log_event(const std::string& type, const std::string& data, const std::string& at = "now()")
     {
         sql("insert into accounts.event_log (event_id, event, type, recorded_at) select id, jsonb_build_object('id', id, 'type', '" +
@@ -166,7 +166,7 @@ TEST_CASE("dead letters and discarded messages do not count as missing")
 TEST_CASE("an event counts as missing in every queue whose consumer has no inbox row for it")
 {
     monitor_fixture fixture;
-    const auto note = [&](const std::string& id) {
+    const auto add_inbox_row = [&](const std::string& id) {
         fixture.sql("insert into guests.inbox (handler, message_id) select 'guest-list.accounts', " + id);
     };
     fixture.log_event("account_linked", "{}", a_while_ago);
@@ -175,7 +175,7 @@ TEST_CASE("an event counts as missing in every queue whose consumer has no inbox
     const auto accounts = fixture.settle_and_count()["guest-list.accounts"];
     CHECK(accounts.received == 2);
     CHECK(accounts.unsettled == 1);
-    note("event_id::text from accounts.event_log");
+    add_inbox_row("event_id::text from accounts.event_log");
     CHECK(fixture.settle_and_count()["guest-list.accounts"].unsettled == 0);
 }
 
@@ -214,7 +214,7 @@ TEST_CASE("staff see unlock latency; the public sees component status and outage
         "insert into monitor.canary_runs (run_id, user_id, course_id, ended_at, component) values (gen_random_uuid(), '" +
         fixture.anna + "', 5, now(), 'boomstream')";
     fixture.sql(fail);
-    CHECK(fixture.in_transaction(load).empty()); // it is tried again first
+    CHECK(fixture.in_transaction(load).empty()); // one failed canary run is no outage
     fixture.sql(fail);
     const auto broken = fixture.in_transaction(load);
     CHECK(broken == std::set<status_component>{status_component::boomstream, status_component::videos});
@@ -255,15 +255,17 @@ TEST_CASE("a canary run syncs from Stepik, unlocks a lesson by entitlement, and 
         return start_canary_run(tx, "Anna@example.org", std::chrono::hours(1));
     };
     CHECK(!fixture.in_transaction(begin)); // enrolled nowhere
-    const auto is_lost = [](db::transaction& tx) { return is_canary_missing(tx, "anna@example.org"); };
-    CHECK(!fixture.in_transaction(is_lost)); // the course has not been read yet
+    const auto check_canary_missing = [](db::transaction& tx) {
+        return is_canary_missing(tx, "anna@example.org");
+    };
+    CHECK(!fixture.in_transaction(check_canary_missing)); // the course has not been read yet
     fixture.sql("insert into learning.courses (course_id, good_sweep_ended_at) values (5, now())");
-    CHECK(fixture.in_transaction(is_lost));
+    CHECK(fixture.in_transaction(check_canary_missing));
     fixture.sql(
         "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source)"
         " values (5, 900, now(), now(), false, gen_random_uuid());"
         "insert into catalog.lesson_media (course_id, lesson_id, part, boom_media) values (5, 51, 1, 'HOP3CJoH')");
-    CHECK(!fixture.in_transaction(is_lost));
+    CHECK(!fixture.in_transaction(check_canary_missing));
     const auto run = fixture.in_transaction(begin);
     REQUIRE(run);
     CHECK(run->lesson_id == 51);
@@ -326,7 +328,7 @@ TEST_CASE("a collector gets each pass as a trace with a span for each stage, onc
 
     fixture.log_event("grant_issued", grant_event_json("018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e91", 10));
     fixture.process_log();
-    send(); // it is busy
+    send(); // the collector answers 503
     status = 200;
     send();
     send();

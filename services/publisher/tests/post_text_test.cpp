@@ -129,10 +129,10 @@ TEST_CASE("each template passes the strict rules")
 
 TEST_CASE("an author is warned only of a price or a date that contradicts the facts")
 {
-    const auto f = sample_facts(subject_type::show); // 1,500 ₽, on Monday 1 July at 02:00 in Kyiv
+    const auto show_facts = sample_facts(subject_type::show); // 1,500 ₽, on Monday 1 July at 02:00 in Kyiv
     const auto flagged = [&](const std::string& text, int hours_before = 1) {
         const auto validation =
-            validate_author_text(text, f, *f.starts_at - std::chrono::hours(hours_before));
+            validate_author_text(text, show_facts, *show_facts.starts_at - std::chrono::hours(hours_before));
         std::string out;
         for (const auto& error : validation.errors)
             out += base::name_of(error.rule);

@@ -10,7 +10,7 @@ namespace {
 
 struct simulation_result
 {
-    int verdicts[3] = {}; // by the first verdict that the author saw
+    int verdicts[3] = {}; // posts by the first winner that the author saw; 0: none
     int missed = 0;       // posts in which the first text's interval ever lost its true share
 };
 
@@ -56,6 +56,7 @@ TEST_CASE("a variant that converts three times as well wins", "[results]")
 
 TEST_CASE("a few orders, or more clicks alone, produce no winner", "[results]")
 {
+    // A variant is {clicks, buyers}, and the result 0 means no winner.
     CHECK(winning_variant({}, {}) == 0);
     CHECK(winning_variant({20, 3}, {20, 0}) == 0);
     CHECK(winning_variant({5000, 100}, {50, 1}) == 0);

@@ -20,14 +20,14 @@ struct certificate_issued
 
     // "user/<uuid>"
     std::string subject() const { return events::subject_of_user(user_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("certificate_id", certificate_id);
-        members.uuid("template_id", template_id);
-        members.text("code", code);
-        members.text("title", title);
-        members.uuid("user_id", user_id);
-        members.id("course_id", course_id);
+        fields.uuid("certificate_id", certificate_id);
+        fields.uuid("template_id", template_id);
+        fields.text("code", code);
+        fields.text("title", title);
+        fields.uuid("user_id", user_id);
+        fields.id("course_id", course_id);
     }
 };
 

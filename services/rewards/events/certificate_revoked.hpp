@@ -11,10 +11,10 @@ struct certificate_revoked : certificate_issued
 
     bool is_refunded = false;
 
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        certificate_issued::list(members);
-        members.flag("is_refunded", is_refunded);
+        certificate_issued::visit_fields(fields);
+        fields.flag("is_refunded", is_refunded);
     }
 };
 

@@ -22,16 +22,16 @@ struct exam_finished
 
     // "user/<uuid>"
     std::string subject() const { return events::subject_of_user(user_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("attempt_id", attempt_id);
-        members.uuid("exam_id", exam_id);
-        members.text("title", title);
-        members.uuid("user_id", user_id);
-        members.id("course_id", course_id);
-        members.count("question_count", question_count);
-        members.count("correct_count", correct_count);
-        members.flag("is_passed", is_passed);
+        fields.uuid("attempt_id", attempt_id);
+        fields.uuid("exam_id", exam_id);
+        fields.text("title", title);
+        fields.uuid("user_id", user_id);
+        fields.id("course_id", course_id);
+        fields.count("question_count", question_count);
+        fields.count("correct_count", correct_count);
+        fields.flag("is_passed", is_passed);
     }
 };
 

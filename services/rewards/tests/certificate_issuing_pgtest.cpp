@@ -21,7 +21,7 @@ namespace {
 class issuing_fixture : public school
 {
 public:
-    // "earned exam purchase", "issued", or "(none)".
+    // The state and what is still missing: "earned exam purchase", "issued", or "(none)" without a certificate.
     std::string certificate_state_of(const student& learner)
     {
         return query_value(
@@ -123,7 +123,7 @@ TEST_CASE("enabling a template issues certificates to past graduates, as forecas
     CHECK(std::vector{forecast.eligible_now, forecast.without_account, forecast.without_name,
               forecast.already_issued} == std::vector{1, 1, 1, 0});
     CHECK(forecast.longest_name == "Maria-Magdalena Rimskaya-Korsakova");
-    school.enable_template_as_staff(id, false);
+    school.enable_template_as_staff(id, /*notifies_past_graduates=*/false);
     school.run_issuance_worker();
     CHECK(school.certificate_state_of(anna) == "issued");
     CHECK(school.certificate_state_of(nameless) == "earned name");
@@ -165,7 +165,8 @@ TEST_CASE("enabling a template issues certificates to past graduates, as forecas
         "insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total,"
         " missing_steps, latest_passed_at, backfill) select 6, n, l, true, 1, 1, '{}', now(), true"
         " from generate_series(1, 150) n, generate_series(61, 63) l");
-    school.enable_template_as_staff(school.add_template("is_enabled = false, courses = '{6}'"), true);
+    school.enable_template_as_staff(
+        school.add_template("is_enabled = false, courses = '{6}'"), /*notifies_past_graduates=*/true);
     CHECK(school.query_number(
               "select date_part('epoch', max(since) - min(since))::int from rewards.issuance_queue") == 10);
     for (const int lesson : {61, 62, 63})
@@ -203,12 +204,13 @@ TEST_CASE("a certificate waits for all courses, the exam and the purchase; only 
         exam + ", 5, 'Final', 4, 10, 70, 3, 0)");
     const auto id = school.add_template("courses = '{5,6}', is_sold = true, exam_id = " + exam);
     const auto anna = school.add_student();
-    const auto sit = [&](int right) {
+    const auto submit_exam = [&](int correct_answers) {
         school.sql(
             "insert into rewards.exam_attempts (attempt_id, exam_id, user_id, questions, pass_percent, ends_at, submitted_at,"
             " correct_count, is_passed) select gen_random_uuid(), " +
             exam + ", " + school.sql_quoted(anna.user_id) +
-            ", '[1,2,3,4]', 70, now(), now(), n, n >= 3 from (values (" + std::to_string(right) + ")) v (n)");
+            ", '[1,2,3,4]', 70, now(), now(), n, n >= 3 from (values (" + std::to_string(correct_answers) +
+            ")) v (n)");
         school.reconcile_student(anna);
     };
     school.finish_course(anna, 5);
@@ -219,9 +221,9 @@ TEST_CASE("a certificate waits for all courses, the exam and the purchase; only 
     school.reconcile_template(id);
     CHECK(school.certificate_state_of(anna) == "earned exam purchase");
     school.sql("update learning.stepik_lessons set gradable_steps = 1 where lesson_id = 54"); // a new lesson
-    sit(2);
+    submit_exam(2);
     CHECK(school.certificate_state_of(anna) == "earned exam purchase");
-    sit(3);
+    submit_exam(3);
     CHECK(school.certificate_state_of(anna) == "earned purchase");
     const auto course_order = school.add_paid_order(anna, base::new_uuid());
     CHECK(school.certificate_state_of(anna) == "earned purchase");
@@ -289,7 +291,7 @@ TEST_CASE(
     CHECK(school.revocation_list().size() == 2);
     CHECK(school.revocation_list().dump().find(first.code) == std::string::npos);
 
-    // A new key changes no document. After a theft every document is re-signed, and the thief's own never held.
+    // A new key changes no document. After a theft all are re-signed. What a thief signs never verifies.
     const auto stolen =
         school.transact([&](db::transaction& tx) { return current_signing_key(tx, school.keys); });
     CHECK(school.verification_result(stolen.key.sign("any", jose::split_jws(third.jws)->payload + " ")) ==

@@ -21,6 +21,7 @@ struct certificate_admin_fixture : school
     const std::string api = "/v1/certificate-templates/" + id;
     const testkit::openapi api_spec{"services/rewards/openapi.yaml"};
 
+    // `fields` override the defaults; the value "unticked" removes a field.
     page_response submit_template_form(const site::visitor& viewer, std::map<std::string, std::string> fields)
     {
         fields.insert({{"title", ""}, {"text", ""}, {"language", "en"}, {"signer", "Clara"},

@@ -36,13 +36,15 @@ constexpr const char* signature_of_vector =
 // vector's signature must be the vector, and what verifies that signature must verify ours.
 TEST_CASE("a credential is signed to the byte as in the test vector")
 {
-    const std::string site = "https://school.example", all = site + "/certificates/";
-    const credential sample{all + "4kX9vQ2mTz7N", {all + "issuers/247644", "Школа Python", site},
-        base::parse_iso8601("2026-12-01T09:30:00.999Z").value(), all + "revocations",
-        all + "4kX9vQ2mTz7N#holder", "Анна Петрова",
-        {all + "courses/247644", "Python с нуля", "49 уроков с задачами.", "Решены все задачи 49 уроков."}};
+    const std::string site = "https://school.example", certificates_url = site + "/certificates/";
+    const credential sample{certificates_url + "4kX9vQ2mTz7N",
+        {certificates_url + "issuers/247644", "Школа Python", site},
+        base::parse_iso8601("2026-12-01T09:30:00.999Z").value(), certificates_url + "revocations",
+        certificates_url + "4kX9vQ2mTz7N#holder", "Анна Петрова",
+        {certificates_url + "courses/247644", "Python с нуля", "49 уроков с задачами.",
+            "Решены все задачи 49 уроков."}};
     const auto key = rsa_key::from_private_pem(rsa_key::generate().private_pem());
-    const auto own_jws = key.sign(all + "keys/1", jwt_payload(sample));
+    const auto own_jws = key.sign(certificates_url + "keys/1", jwt_payload(sample));
     CHECK(key.verify(own_jws));
     const auto jws = own_jws.substr(0, own_jws.rfind('.') + 1) + signature_of_vector;
     CHECK(jws.size() == 2202);

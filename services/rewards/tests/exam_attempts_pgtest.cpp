@@ -43,6 +43,7 @@ public:
         out["status"] = response.status;
         return out;
     }
+    // Why the person cannot start an attempt: "none" if they can, "hidden" if the API does not show them the exam.
     std::string start_blocker(const site::visitor& viewer)
     {
         return call_api(viewer, "GET", page).value("blocked_reason", "hidden");
@@ -87,7 +88,7 @@ public:
 
 } // namespace
 
-TEST_CASE("a student is asked about an unclear number while there is time", "[meaning]")
+TEST_CASE("a student is asked to clarify an ambiguous number until the time is up", "[meaning]")
 {
     attempt_fixture school;
     school.sql(
@@ -153,7 +154,7 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     CHECK(school.call_api(boris, "POST", first + "/submit")["status"] == 404);
     school.send_answer(anna, first, 1, "Sesame");
     school.sql(R"(update rewards.questions set options = '[{"text": "barley", "is_correct": true}]')");
-    // As the questions were drawn.
+    // Grading uses the questions as they were drawn, not as they were edited since.
     CHECK(school.call_api(anna, "POST", first + "/submit")["correct_count"] == 1);
     CHECK(school.call_api(anna, "POST", first + "/submit")["is_passed"] == false);
     CHECK(school.count_events("exam_finished") == 1);
@@ -226,7 +227,7 @@ TEST_CASE("an outage extends an attempt once, and the timer submits it after the
     as_gateway.application_name = "web-gateway";
     std::optional<db::session> gateway(std::in_place, as_gateway);
     const auto attempt = school.begin_attempt(anna);
-    const auto given_back = [&] {
+    const auto extra_time_in_100_seconds = [&] {
         return school.query_number(
             "select extract(epoch from extra_time)::int / 100 from rewards.exam_attempts");
     };
@@ -235,7 +236,7 @@ TEST_CASE("an outage extends an attempt once, and the timer submits it after the
     CHECK(school.send_answer(anna, attempt, 0, "sesame")["status"] == 200); // before the first heartbeat
     for (int tick = 0; tick < 2; ++tick) {
         school.tick_clock();
-        CHECK(given_back() == 10);
+        CHECK(extra_time_in_100_seconds() == 10);
     }
     CHECK(school.call_api(anna, "GET", attempt)["remaining_ms"] > 590'000);
     CHECK(school.page_contains(anna, "data-note=\"back\">"));
@@ -244,10 +245,10 @@ TEST_CASE("an outage extends an attempt once, and the timer submits it after the
                " where datname = current_database() and application_name = 'web-gateway'");
     school.simulate_outage("2000");
     school.tick_clock();
-    CHECK(given_back() == 10); // this outage still goes on
+    CHECK(extra_time_in_100_seconds() == 10); // this outage still goes on
     gateway.emplace(as_gateway);
     school.tick_clock();
-    CHECK(given_back() == 30);
+    CHECK(extra_time_in_100_seconds() == 30);
 
     school.set_time_left("-1");
     school.tick_clock();

@@ -140,12 +140,13 @@ TEST_CASE("the author sees problem questions first, and grants a student an extr
     REQUIRE(participants.size() == 1);
     CHECK(participants[0]["best_percent"] == 100);
     CHECK(participants[0]["attempts_left"] == 1);
-    const auto attempt_count = "/participants/" + base::to_string(anna.user_id) + "/extra-attempts";
+    const auto extra_attempts_path = "/participants/" + base::to_string(anna.user_id) + "/extra-attempts";
     const auto idempotency_key = base::to_string(base::new_uuid());
     for (int click = 0; click < 2; ++click)
-        CHECK(school.gateway.post(school.clara, school.page + attempt_count, {{"nonce", idempotency_key}})
-                  .status == 303);
-    CHECK(school.call_api("POST", school.api + attempt_count)["attempts_left"] == 3);
+        CHECK(
+            school.gateway.post(school.clara, school.page + extra_attempts_path, {{"nonce", idempotency_key}})
+                .status == 303);
+    CHECK(school.call_api("POST", school.api + extra_attempts_path)["attempts_left"] == 3);
     CHECK(school.count_events("notification_requested") == 2);
     CHECK(school.call_api("POST", school.api + "/participants/" +
                                       base::to_string(school.add_student().user_id) +

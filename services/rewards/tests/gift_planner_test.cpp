@@ -32,9 +32,9 @@ struct planner_fixture
     ledger spent;
 
     // An earlier gift of 15 Stars to the same person; nullopt: its outcome is unknown.
-    void add_past_gift(std::optional<base::time_point> at, int follows_unlock_rules = 1)
+    void add_past_gift(std::optional<base::time_point> at, int rule_number = 1)
     {
-        spent.add_expense({make_test_id(follows_unlock_rules), base::to_string(make_test_id(7)),
+        spent.add_expense({make_test_id(rule_number), base::to_string(make_test_id(7)),
             base::to_string(make_test_id(7)), "heart", 15, at});
     }
 };
@@ -108,16 +108,17 @@ TEST_CASE("the planner names each reason with the values that it compared, at th
 TEST_CASE("in 10,000 random scenarios no plan exceeds a limit, and the same input gives the same plan")
 {
     std::mt19937 dice(34);
-    const auto upto = [&dice](
-                          int limit) { return static_cast<int>(dice() % static_cast<unsigned>(limit + 1)); };
+    const auto random_up_to = [&dice](int limit) {
+        return static_cast<int>(dice() % static_cast<unsigned>(limit + 1));
+    };
     const auto maybe = [&](int limit) {
-        return upto(2) ? std::optional<std::int64_t>(upto(limit)) : std::nullopt;
+        return random_up_to(2) ? std::optional<std::int64_t>(random_up_to(limit)) : std::nullopt;
     };
     std::int64_t bought = 0, errors = 0;
     for (int ordinal = 0; ordinal < 10'000; ++ordinal) {
-        bot_snapshot snapshot{noon, {}, maybe(300), upto(60), upto(300)};
+        bot_snapshot snapshot{noon, {}, maybe(300), random_up_to(60), random_up_to(300)};
         for (const char* id : {"a", "b", "c"})
-            snapshot.catalog.push_back({id, "", 1 + upto(40), maybe(3)});
+            snapshot.catalog.push_back({id, "", 1 + random_up_to(40), maybe(3)});
         std::vector<rule> rules;
         for (int n = 0; n < 2; ++n)
             rules.push_back({.rule_id = make_test_id(n),
@@ -125,19 +126,19 @@ TEST_CASE("in 10,000 random scenarios no plan exceeds a limit, and the same inpu
                 .max_stars_per_day = maybe(150),
                 .max_gifts_per_person = maybe(3),
                 .max_total_stars = maybe(200),
-                .requires_approval = upto(1) == 0});
+                .requires_approval = random_up_to(1) == 0});
         std::vector<expense> all;
         ledger spent;
-        for (int hours = 40; hours > 0; hours -= 1 + upto(23)) {
-            const auto person = base::to_string(make_test_id(upto(3)));
-            const auto at = upto(3) ? std::optional(noon - std::chrono::hours(hours)) : std::nullopt;
-            spent.add_expense(
-                all.emplace_back(expense{make_test_id(upto(1)), person, person, "z", 1 + upto(30), at}));
+        for (int hours = 40; hours > 0; hours -= 1 + random_up_to(23)) {
+            const auto person = base::to_string(make_test_id(random_up_to(3)));
+            const auto at = random_up_to(3) ? std::optional(noon - std::chrono::hours(hours)) : std::nullopt;
+            spent.add_expense(all.emplace_back(
+                expense{make_test_id(random_up_to(1)), person, person, "z", 1 + random_up_to(30), at}));
         }
         std::vector<occasion> occasions;
         for (int n = 0; n < 5; ++n)
-            occasions.push_back(
-                {std::to_string(n), noon - std::chrono::hours(upto(2)), make_test_id(upto(3))});
+            occasions.push_back({std::to_string(n), noon - std::chrono::hours(random_up_to(2)),
+                make_test_id(random_up_to(3))});
 
         // Each purchase is checked by sums over plain lists, without the ledger.
         const auto decisions = plan_gifts(snapshot, spent, rules, occasions).decisions;
@@ -152,12 +153,12 @@ TEST_CASE("in 10,000 random scenarios no plan exceeds a limit, and the same inpu
             std::int64_t open = 0, today = 0, rule_today = 0, rule_all = 0, of_person = 0, of_gift = 0;
             for (const auto& purchase : all) {
                 const bool is_today = !purchase.paid_at || *purchase.paid_at > noon - 24h,
-                           is_own = purchase.rule_id == gift_rule.rule_id;
+                           is_of_rule = purchase.rule_id == gift_rule.rule_id;
                 open += purchase.paid_at ? 0 : purchase.stars;
                 today += is_today * purchase.stars;
-                rule_today += is_own * is_today * purchase.stars;
-                rule_all += is_own * purchase.stars;
-                of_person += is_own && purchase.person == person;
+                rule_today += is_of_rule * is_today * purchase.stars;
+                rule_all += is_of_rule * purchase.stars;
+                of_person += is_of_rule && purchase.person == person;
                 of_gift += purchase.gift_id == decision.chosen_gift->gift_id;
             }
             ++bought;

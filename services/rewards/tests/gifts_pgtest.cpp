@@ -57,7 +57,7 @@ struct gift_fixture : tests::school
         finish_course(learner, 5, at);
         return learner;
     }
-    // Every purchase that is asked gets this outcome.
+    // Gives every requested purchase this outcome.
     void set_pending_purchase_outcomes(const std::string& state, const std::string& code = "")
     {
         sql("insert into telegram.gift_calls (purchase_id, bot, gift_id, stars, message, state, reason) select purchase_id,"
@@ -74,6 +74,7 @@ struct gift_fixture : tests::school
         return count_rows("outbox where body like '%" + text + "%'");
     }
     std::string gifts_page_html() { return gateway.get(clara, "/admin/gifts").text; }
+    // "for-<certificate>_<gift id>_<price in Stars>"
     std::string checkbox_name(const tests::student& learner)
     {
         return "for-" + base::to_string(certificate_of(learner).certificate_id) + "_1_15";
@@ -84,8 +85,8 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
 {
     gift_fixture school;
     const auto anna = school.add_graduate(), boris = school.add_graduate(), vera = school.add_graduate();
-    school.add_graduate(false);
-    school.add_graduate(true, "now() - interval '31 days'");
+    school.add_graduate(/*has_started_bot=*/false);
+    school.add_graduate(/*has_started_bot=*/true, "now() - interval '31 days'");
     school.sql("insert into accounts.course_closures values (" +
                school.sql_quoted(school.add_graduate().user_id) + ", 5)");
     const auto veteran = school.add_graduate(); // found by the course's first sweep
@@ -168,10 +169,10 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
             ++refusals;
         }
     };
-    const auto one = school.certificate_of(school.add_graduate()).certificate_id,
+    const auto first_certificate = school.certificate_of(school.add_graduate()).certificate_id,
                other = school.certificate_of(school.add_graduate()).certificate_id;
     std::thread second(press, other);
-    press(one);
+    press(first_certificate);
     second.join();
     CHECK(refusals == 1);
     CHECK(school.count_events("gift_requested") == 3);
@@ -205,17 +206,17 @@ TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and st
     school.add_graduate();
     const auto path = "/admin/gifts/rules/" + base::to_string(base::new_uuid());
     testkit::fake_gateway::fields form{{"bot", "own"}, {"occasion", "certificate"}, {"gift_id", "1_15"}};
-    const auto automatic = [&](const char* version) {
+    const auto make_automatic = [&](const char* version) {
         return school.gateway.post(school.clara, path + "/automatic", {{"version", version}});
     };
     CHECK(std::ranges::any_of(slices::find("rewards").routes,
         [](const auto& r) { return r.fresh && r.path == "/admin/gifts/rules/{id}/automatic"; }));
     CHECK(school.gateway.post(school.clara, path, form).status == 303);
-    CHECK_THAT(automatic("1").text, Contains("requires both a daily limit") &&
-                                        Contains("1 course completion in the last 30 days: 15 ⭐"));
+    CHECK_THAT(make_automatic("1").text, Contains("requires both a daily limit") &&
+                                             Contains("1 course completion in the last 30 days: 15 ⭐"));
     form.insert(form.end(), {{"max_stars_per_day", "200"}, {"max_total_stars", "200"}});
     school.gateway.post(school.clara, path, form);
-    CHECK_THAT(automatic("1").text, Contains("has changed since you opened it"));
+    CHECK_THAT(make_automatic("1").text, Contains("has changed since you opened it"));
     for (int n = 0; n < 6; ++n)
         school.add_graduate(n > 0);
     school.run_gift_worker();
@@ -223,7 +224,7 @@ TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and st
 
     school.sql("insert into telegram.star_payments (charge_id, bot, telegram_id, payment_id, stars, paid_at)"
                " values ('c', 'own', 1, gen_random_uuid(), 90, now())");
-    CHECK(automatic("2").status == 303);
+    CHECK(make_automatic("2").status == 303);
     for (int pass = 0; pass < 2; ++pass)
         school.run_gift_worker();
     CHECK_THAT(school.gateway.get(school.clara, path).text,
@@ -243,12 +244,12 @@ TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and st
           1);
     CHECK(school.count_rows("v_today where kind = 'gift_rules'") == 1);
 
-    automatic("2");
+    make_automatic("2");
     school.run_gift_worker();
     school.set_pending_purchase_outcomes("unknown", "unknown");
     CHECK(school.count_rows("gift_purchases") == 4);
     CHECK(school.count_rows("gift_rules where stop_reason = 'unknown'") == 1);
-    automatic("2");
+    make_automatic("2");
     school.sql("update telegram.bots set courses = '{5,6}' where name = 'own'");
     school.run_gift_worker();
     CHECK(school.count_rows("gift_purchases") == 4);

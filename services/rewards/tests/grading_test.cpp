@@ -13,20 +13,20 @@ TEST_CASE("each kind of question is graded as a teacher would")
 {
     const question several{{}, question_kind::several, "", {{"a", true}, {"b", false}, {"c", true}}};
     CHECK(is_correct_answer(several, {{0, 2}}));
-    for (const student_answer& error : {student_answer{}, student_answer{{0}}, student_answer{{0, 1, 2}}})
-        CHECK_FALSE(is_correct_answer(several, error));
+    for (const student_answer& wrong : {student_answer{}, student_answer{{0}}, student_answer{{0, 1, 2}}})
+        CHECK_FALSE(is_correct_answer(several, wrong));
 
     const question text{{}, question_kind::text, "", {{"Зелёная ёлка", true}, {"C++", true}}};
     for (const auto* right : {"зеленая елка", " ЗЕЛЁНАЯ \u00a0ЕЛКА ", "c++"})
         CHECK(is_correct_answer(text, {{}, right}));
-    for (const auto* error : {"", "зеленая", "C#", "C"})
-        CHECK_FALSE(is_correct_answer(text, {{}, error}));
+    for (const auto* wrong : {"", "зеленая", "C#", "C"})
+        CHECK_FALSE(is_correct_answer(text, {{}, wrong}));
 
     const question number{{}, question_kind::number, "", {{"3.14", true, "0.01"}, {"-1000", true}}};
     for (const auto* right : {"3,14", "3.15", "3.13", "−1 000", "-1e3"})
         CHECK(is_correct_answer(number, {{}, right}));
-    for (const auto* error : {"3.1500001", "3.1299", "-1000.0000001", "1000", "pi", "nan"})
-        CHECK_FALSE(is_correct_answer(number, {{}, error}));
+    for (const auto* wrong : {"3.1500001", "3.1299", "-1000.0000001", "1000", "pi", "nan"})
+        CHECK_FALSE(is_correct_answer(number, {{}, wrong}));
 
     for (int question_count = 1; question_count <= 60; ++question_count)
         for (int mark = 1; mark <= 100; ++mark) {
@@ -49,9 +49,9 @@ TEST_CASE("spellings of one answer are equal, and different answers are not")
     for (const auto* text : {"1 2 3", "1,2,3", "12 34", "7/2", "5%", "+-5", ".", "1e999", ""})
         CHECK(number_readings(text).empty());
     CHECK_FALSE(is_same_number("18446744073709551615", "18446744073709551616", ""));
-    CHECK(is_same_text("“it’s”", "\"it's\"", true));
-    CHECK_FALSE(is_same_text("abc", "ABC", true));
-    CHECK_FALSE(is_same_text("Masse", "Maße", false));
+    CHECK(is_same_text("“it’s”", "\"it's\"", /*is_case_sensitive=*/true));
+    CHECK_FALSE(is_same_text("abc", "ABC", /*is_case_sensitive=*/true));
+    CHECK_FALSE(is_same_text("Masse", "Maße", /*is_case_sensitive=*/false));
 }
 
 TEST_CASE("a draw has no question twice, and any question and option can come first")
@@ -75,6 +75,7 @@ TEST_CASE("a draw has no question twice, and any question and option can come fi
 
 TEST_CASE("the lessons to review are the weakest, and never single out one question", "[review]")
 {
+    // A result is {lesson id, title, questions asked, questions missed}. Returns the titles of the chosen lessons.
     const auto review = [](const std::vector<lesson_result>& results) {
         std::string out;
         for (const auto& l : choose_lessons_to_review(results))

@@ -54,7 +54,7 @@ void simulate_random_histories(int count)
     school.sql("insert into rewards.ranked_courses values (5)");
     std::mt19937 random(Catch::rngSeed());
     std::string expected;
-    for (int lived = 0; lived < count; lived += 10) {
+    for (int simulated = 0; simulated < count; simulated += 10) {
         std::vector<tests::student> people;
         std::vector<std::array<int, 3>> steps; // person, lesson, when: 1 in an earlier month, 2 in this one
         for (int person = 0; person < 10; ++person) {
@@ -92,15 +92,15 @@ void simulate_random_histories(int count)
         }
     }
     expected.pop_back();
-    const auto error =
+    const auto mismatch_query =
         "select count(*) from (values " + expected +
         ") e (stepik_user_id, points, month_points) left join rewards.leaderboard_entries s using (stepik_user_id)"
         " where (e.points, e.month_points) <> (coalesce(s.points, 0), coalesce(s.month_points, 0))";
-    CHECK(school.query_number(error) == 0);
+    CHECK(school.query_number(mismatch_query) == 0);
     school.sql("truncate rewards.leaderboard_entries");
-    CHECK(school.query_number(error) > count / 2);
+    CHECK(school.query_number(mismatch_query) > count / 2);
     school.refresh_scores();
-    CHECK(school.query_number(error) == 0);
+    CHECK(school.query_number(mismatch_query) == 0);
 }
 
 } // namespace
@@ -160,7 +160,7 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
         school.gateway.call(all[13], "PUT", "/v1/me/leaderboards/5", R"({"is_hidden": true})").status == 200);
     CHECK(school.ranks_of(viewer)[0]["rank"] == 7);
     for (const auto& student : all)
-        CHECK(school.ranks_of(student).dump().find(R"("points":60})") == std::string::npos);
+        CHECK(school.ranks_of(student)[0]["nearby_ranks"].dump().find(R"("points":60)") == std::string::npos);
     CHECK(school.ranks_of(all[13])[0]["nearby_ranks"].empty());
     school.transact([&](db::transaction& tx) {
         merge_leaderboard_data(tx, all[13].user_id, all[0].user_id);

@@ -9,7 +9,7 @@ using namespace coursegate::rewards;
 
 namespace {
 
-// "one Why? =right ~wrong", or the line and the beginning of the reason.
+// "<kind> <text> =right ~wrong @<option order>"; for a rejected question, "<line>! <first 20 bytes of the reason>".
 std::string format_draft_summary(const question_draft& draft)
 {
     if (!draft.error.empty())
@@ -246,6 +246,7 @@ TEST_CASE("question quality is assessed only with enough answers")
 {
     question question;
     question.options = {{"a", true}, {"b", false}, {"c", false}};
+    // The statistics are {asked, correct, correlation with the other answers, how many chose each option}.
     const auto verdict = [&](question_statistics r) {
         return base::name_of(assess_question(question, std::move(r)).verdict);
     };

@@ -164,7 +164,7 @@ TEST_CASE("lists come in three shapes, by setting or in turn")
     CHECK(sandbox.call_boomstream("ppv/info", add_buyer_body()).value["Items"]["Item"]["Activation"] == "20");
 }
 
-TEST_CASE("each variant of unknown subscription behaviour can be simulated")
+TEST_CASE("ppv/info requires a media code, and a setting makes new buyers begin without devices")
 {
     sandbox_fixture sandbox;
     CHECK(sandbox.call_boomstream("ppv/info", {{"code", "SBXGROUP"}}).value["Message"] ==

@@ -10,7 +10,7 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
-const json add = {
+const json add_buyer_request = {
     {"code", "SBXGROUP"}, {"media", "V1859688"}, {"email", "a@example.org"}, {"hash", "123456789"}};
 
 std::size_t count_buyers(sandbox_fixture& sandbox)
@@ -18,7 +18,7 @@ std::size_t count_buyers(sandbox_fixture& sandbox)
     return sandbox.call_control("GET", "ledger").value["buyers"].size();
 }
 
-// One call of addbuyer while this fault is on, and whether it took effect.
+// The response to one addbuyer call under a fault, and whether the call took effect.
 struct outcome
 {
     sandbox_fixture::test_response response;
@@ -33,8 +33,8 @@ outcome add_buyer_with_fault(const json& fault, std::chrono::milliseconds deadli
     const auto set = sandbox.call_control("POST", "faults", rule);
     REQUIRE(set.status == 201);
     outcome out;
-    out.response = sandbox.send(
-        "POST", "/api/ppv/addbuyer", add.dump(), {{"Authorization", "Bearer sandbox-key"}}, deadline);
+    out.response = sandbox.send("POST", "/api/ppv/addbuyer", add_buyer_request.dump(),
+        {{"Authorization", "Bearer sandbox-key"}}, deadline);
     out.has_added_buyer = count_buyers(sandbox) == 1;
     // The fault was for one call; the next one is as always.
     CHECK(sandbox.call_boomstream("ppv/list", json::object()).value["Status"] == "Success");
@@ -44,7 +44,7 @@ outcome add_buyer_with_fault(const json& fault, std::chrono::milliseconds deadli
 
 } // namespace
 
-TEST_CASE("faults with a status of their own leave nothing done")
+TEST_CASE("a fault that answers with an error adds no buyer, unless it is told to take effect")
 {
     for (const auto& [kind, status] :
         std::vector<std::pair<std::string, int>>{{"status_401", 401}, {"status_403", 403},
@@ -128,7 +128,7 @@ TEST_CASE("Stepik's rejections look like Stepik's")
     CHECK(sandbox.get_from_stepik("/api/courses/247644").status == 200);
 }
 
-TEST_CASE("a grades response that did not arrive has shown no pass")
+TEST_CASE("a pass does not count as served if the grades response did not arrive")
 {
     sandbox_fixture sandbox;
     const auto user = sandbox.add_students(1)[0];
@@ -180,7 +180,7 @@ TEST_CASE("every call is counted by target, path, status and fault")
     sandbox.get_from_stepik("/api/lessons/1855854");
     sandbox.call_boomstream("ppv/addbuyer", {{"code", "SBXGROUP"}});
     sandbox.call_control("POST", "faults", {{"target", "boomstream"}, {"kind", "drop"}, {"count", 1}});
-    sandbox.call_boomstream("ppv/addbuyer", add);
+    sandbox.call_boomstream("ppv/addbuyer", add_buyer_request);
     const auto counters = sandbox.call_control("GET", "counters").value;
     CHECK(counters["total"]["stepik"] == 4); // with the token
     CHECK(counters["total"]["boomstream"] == 2);
@@ -204,7 +204,7 @@ TEST_CASE("every call is counted by target, path, status and fault")
 TEST_CASE("keys and codes never show in counters or recent calls")
 {
     sandbox_fixture sandbox;
-    sandbox.call_boomstream("ppv/addbuyer", add);
+    sandbox.call_boomstream("ppv/addbuyer", add_buyer_request);
     sandbox.send("GET", "/api/ppv/listbuyers?apikey=sandbox-key&code=SBXGROUP");
     sandbox.send("GET", "/V1859688?id_recovery=123456789");
     const auto shown =
@@ -240,7 +240,7 @@ TEST_CASE("students are made with ids in a row, or as given, some lessons alread
     CHECK(sandbox.call_control("POST", "students", json::object()).status == 400);
 }
 
-TEST_CASE("passing by lesson, by step and many at once")
+TEST_CASE("the control API passes a lesson, a step, or many lessons at once")
 {
     sandbox_fixture sandbox;
     const auto users = sandbox.add_students(3);
@@ -351,7 +351,7 @@ TEST_CASE("reset restores the initial state")
     sandbox_fixture sandbox;
     const auto user = sandbox.add_students(1)[0];
     sandbox.call_control("POST", "pass", {{"user", user}, {"lesson", first_lesson}});
-    sandbox.call_boomstream("ppv/addbuyer", add);
+    sandbox.call_boomstream("ppv/addbuyer", add_buyer_request);
     sandbox.call_control("PUT", "settings", {{"gzip", true}});
     sandbox.call_control("POST", "faults", {{"target", "stepik"}, {"kind", "drop"}, {"share", 0.5}});
     REQUIRE(sandbox.call_control("POST", "reset", {{"seed", 5}}).status == 200);
@@ -385,7 +385,7 @@ TEST_CASE("the page and its files come with their content types and a strict pol
     CHECK(sandbox.call_control("GET", "counters").value["total"]["boomstream"] == 0);
 }
 
-TEST_CASE("the course's structure is there for the page")
+TEST_CASE("the control API lists the courses and their structure")
 {
     sandbox_fixture sandbox;
     const auto course = sandbox.call_control("GET", "courses/247644").value;
@@ -457,17 +457,18 @@ TEST_CASE("an application's credentials are decoded as a form's")
               .status == 200);
 }
 
-TEST_CASE("a body may come slowly")
+TEST_CASE("bytes_per_second slows a response down without cutting it")
 {
     sandbox_fixture sandbox;
-    const auto limit = sandbox.get_from_stepik("/api/courses/247644");
-    REQUIRE(limit.status == 200);
-    sandbox.call_control("PUT", "settings", {{"bytes_per_second", static_cast<int>(limit.body.size()) * 4}});
+    const auto unthrottled = sandbox.get_from_stepik("/api/courses/247644");
+    REQUIRE(unthrottled.status == 200);
+    sandbox.call_control(
+        "PUT", "settings", {{"bytes_per_second", static_cast<int>(unthrottled.body.size()) * 4}});
     const auto begin = std::chrono::steady_clock::now();
     const auto slow = sandbox.get_from_stepik("/api/courses/247644");
     CHECK(std::chrono::steady_clock::now() - begin >= std::chrono::milliseconds(200));
     CHECK(slow.value["courses"].size() == 1);
-    CHECK(slow.body.size() == limit.body.size());
+    CHECK(slow.body.size() == unthrottled.body.size());
 }
 
 TEST_CASE("a list may show every buyer twice")

@@ -67,7 +67,7 @@ TEST_CASE("inserting a step moves the later ones on and keeps everybody's slots"
     id_source ids;
     const auto before = *course.find_lesson(twelve_steps);
     const auto revision = course.revision();
-    const auto inserted = course.insert_step(ids, twelve_steps, 3, "choice", true);
+    const auto inserted = course.insert_step(ids, twelve_steps, 3, "choice", /*in_grades=*/true);
     REQUIRE(inserted.has_value());
     const auto& after = *course.find_lesson(twelve_steps);
     REQUIRE(after.steps.size() == 13);
@@ -78,10 +78,11 @@ TEST_CASE("inserting a step moves the later ones on and keeps everybody's slots"
     CHECK(after.steps[3].slot == before.steps[2].slot);
     CHECK(course.revision() > revision);
 
-    CHECK(course.insert_step(ids, twelve_steps, 99, "choice", true).error().code ==
+    CHECK(course.insert_step(ids, twelve_steps, 99, "choice", /*in_grades=*/true).error().code ==
           course_errc::unknown_position);
-    CHECK(course.insert_step(ids, 5, 1, "choice", true).error().code == course_errc::unknown_lesson);
-    const auto unseen = course.insert_step(ids, twelve_steps, 1, "choice", false);
+    CHECK(course.insert_step(ids, 5, 1, "choice", /*in_grades=*/true).error().code ==
+          course_errc::unknown_lesson);
+    const auto unseen = course.insert_step(ids, twelve_steps, 1, "choice", /*in_grades=*/false);
     REQUIRE(unseen.has_value());
     CHECK(course.find_step(*unseen).step->slot == -1);
     CHECK(course.slots() == 563);
@@ -116,12 +117,12 @@ TEST_CASE("a lesson moves, vanishes and is added")
 TEST_CASE("a clone has its own section and unit ids, and its own lessons unless they are shared")
 {
     const auto course = sample_course();
-    const auto apart = course.clone(5000, 10'000'000, 77, false);
+    const auto apart = course.clone(5000, 10'000'000, 77, /*same_lessons=*/false);
     CHECK(apart.id == 5000);
     CHECK(apart.sections()[0].id == 561992 + 10'000'000);
     CHECK(apart.find_lesson(first_lesson) == nullptr);
     CHECK(apart.find_lesson(first_lesson + 10'000'000) != nullptr);
-    const auto shared = course.clone(5001, 20'000'000, 78, true);
+    const auto shared = course.clone(5001, 20'000'000, 78, /*same_lessons=*/true);
     REQUIRE(shared.find_lesson(first_lesson) != nullptr);
     CHECK(shared.find_lesson(first_lesson)->unit == course.find_lesson(first_lesson)->unit + 20'000'000);
     CHECK(shared.find_step(7690194).step != nullptr);

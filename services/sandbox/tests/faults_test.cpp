@@ -22,9 +22,9 @@ TEST_CASE("a counted fault hits the next N calls under its path and is then remo
     CHECK(plan.pick_fault(target::boomstream, "/api/ppv/addbuyer").fault.has_value());
     CHECK_FALSE(plan.pick_fault(target::boomstream, "/api/ppv/addbuyer").fault.has_value());
     CHECK(plan.rules().empty());
-    const auto bit = plan.clear();
-    REQUIRE(bit.size() == 1); // used up, but not forgotten
-    CHECK(bit[0].hits == 2);
+    const auto cleared_rules = plan.clear();
+    REQUIRE(cleared_rules.size() == 1); // used up, but not forgotten
+    CHECK(cleared_rules[0].hits == 2);
     CHECK(plan.clear().empty());
 }
 
@@ -61,7 +61,7 @@ TEST_CASE("a share hits about that share of calls, the same ones for the same se
     CHECK(first != hits(8));
 }
 
-TEST_CASE("latencies add up beside the one fault that shows")
+TEST_CASE("latencies add up, and another fault applies as well")
 {
     fault_plan plan;
     fault_rule slow;
@@ -82,28 +82,28 @@ TEST_CASE("latencies add up beside the one fault that shows")
     CHECK_FALSE(plan.pick_fault(target::stepik, "/api/courses").fault.has_value());
 }
 
-TEST_CASE("calls are counted by what they were, and the busiest second is known")
+TEST_CASE("calls are counted by target, path and status, with the peak rate per second")
 {
-    call_log book;
+    call_log calls_log;
     base::time_point start{};
     for (int i = 0; i < 5; ++i)
-        CHECK(book.try_begin_call(target::stepik, start + i * 100ms, 0));
-    CHECK(book.load_of(target::stepik).in_flight == 5);
-    CHECK(book.load_of(target::stepik).peak_per_second == 5);
-    CHECK(book.try_begin_call(target::stepik, start + 1250ms, 3)); // 3 in the last second
-    CHECK_FALSE(book.try_begin_call(target::stepik, start + 1260ms, 3));
+        CHECK(calls_log.try_begin_call(target::stepik, start + i * 100ms, 0));
+    CHECK(calls_log.load_of(target::stepik).in_flight == 5);
+    CHECK(calls_log.load_of(target::stepik).peak_per_second == 5);
+    CHECK(calls_log.try_begin_call(target::stepik, start + 1250ms, 3)); // 3 in the last second
+    CHECK_FALSE(calls_log.try_begin_call(target::stepik, start + 1260ms, 3));
     call finished_call;
     finished_call.path = path_pattern("/api/lessons/1852228");
     finished_call.status = 200;
-    book.record_finished_call(finished_call);
-    book.record_finished_call(finished_call);
-    CHECK(book.load_of(target::stepik).in_flight == 5);
-    CHECK(book.load_of(target::stepik).peak_in_flight == 7);
+    calls_log.record_finished_call(finished_call);
+    calls_log.record_finished_call(finished_call);
+    CHECK(calls_log.load_of(target::stepik).in_flight == 5);
+    CHECK(calls_log.load_of(target::stepik).peak_in_flight == 7);
     const call_log::key key{target::stepik, "/api/lessons/{id}", 200, ""};
-    REQUIRE(book.counts().contains(key));
-    CHECK(book.counts().at(key).calls == 2);
-    CHECK(book.total_calls(target::stepik) == 2);
-    CHECK(book.recent().size() == 2);
+    REQUIRE(calls_log.counts().contains(key));
+    CHECK(calls_log.counts().at(key).calls == 2);
+    CHECK(calls_log.total_calls(target::stepik) == 2);
+    CHECK(calls_log.recent().size() == 2);
 }
 
 TEST_CASE("paths are counted without ids and codes")

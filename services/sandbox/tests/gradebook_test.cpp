@@ -107,7 +107,7 @@ TEST_CASE("passing a lesson passes all its steps, shows in the row and is record
     CHECK(fixture.grades.count_passed_by(*fixture.course.find_step(7679036).step) == 1);
 }
 
-TEST_CASE("a lesson passed step by step becomes whole with its last step")
+TEST_CASE("a lesson that is solved step by step is passed with its last step")
 {
     gradebook_fixture fixture;
     const auto steps = fixture.course.find_lesson(twelve_steps)->steps;
@@ -191,7 +191,7 @@ TEST_CASE("keys move when a step is inserted, and what was passed stays passed")
     gradebook_fixture fixture;
     id_source ids;
     REQUIRE(fixture.grades.pass_lesson(900001001, twelve_steps, fixture.now, 0s).has_value());
-    const auto inserted = fixture.course.insert_step(ids, twelve_steps, 1, "choice", true);
+    const auto inserted = fixture.course.insert_step(ids, twelve_steps, 1, "choice", /*in_grades=*/true);
     REQUIRE(inserted.has_value());
     auto row = fixture.row_json();
     CHECK(row["results"].size() == 563);
@@ -203,7 +203,7 @@ TEST_CASE("keys move when a step is inserted, and what was passed stays passed")
     REQUIRE(fixture.grades.pass_step(900001001, *inserted, fixture.now, 0s).has_value());
     CHECK(fixture.row_json()["results"]["1855854-1"]["is_passed"] == true);
 
-    const auto unseen = fixture.course.insert_step(ids, twelve_steps, 1, "choice", false);
+    const auto unseen = fixture.course.insert_step(ids, twelve_steps, 1, "choice", /*in_grades=*/false);
     REQUIRE(unseen.has_value());
     row = fixture.row_json();
     CHECK(row["results"].size() == 563);
@@ -265,8 +265,7 @@ TEST_CASE("rows are selected by user, class, teacher, search and order, in pages
     REQUIRE(fixture.grades.pass_lesson(900001009, 1855603, fixture.now, 0s).has_value());
     CHECK(fixture.grades.enrollments()[fixture.grades.select_page(query).rows[0]].person->id == 900001009);
     query.order = "-last_viewed";
-    CHECK(
-        fixture.grades.enrollments()[fixture.grades.select_page(query).rows[0]].person->id == 900001007 + 0);
+    CHECK(fixture.grades.enrollments()[fixture.grades.select_page(query).rows[0]].person->id == 900001007);
 }
 
 TEST_CASE("one student in five has last_viewed in whole seconds")

@@ -94,7 +94,7 @@ TEST_CASE(
         return fixture.project.add_buyer(request, fixture.now, fixture.random, false, rule);
     };
     const auto tried = [&](const char* hash) {
-        return fixture.project.check_playback("VIDEOAAA", hash, "", fixture.now, false);
+        return fixture.project.check_playback("VIDEOAAA", hash, "", fixture.now, /*spend=*/false);
     };
     CHECK(add(same_email_handling::kept)->buyer->hash == "111111111");
     CHECK(tried("222222222") == playback_result::wrong_code);
@@ -113,7 +113,7 @@ TEST_CASE("a deleted buyer is gone for everybody and may come back")
     REQUIRE(fixture.project.delete_buyer("GROUP001", "123456789", fixture.now).has_value());
     CHECK(fixture.project.delete_buyer("GROUP001", "123456789", fixture.now).error().code ==
           ppv_errc::unknown_buyer);
-    CHECK(fixture.project.check_playback("VIDEOAAA", "123456789", "", fixture.now, false) ==
+    CHECK(fixture.project.check_playback("VIDEOAAA", "123456789", "", fixture.now, /*spend=*/false) ==
           playback_result::wrong_code);
     const auto back = fixture.add_buyer("GROUP001", "123456789");
     CHECK(back->is_new);
@@ -140,14 +140,15 @@ TEST_CASE("a group opens all its videos, a single subscription only the buyer's 
 {
     ppv_fixture fixture;
     REQUIRE(fixture.add_buyer("SINGLE01", "111222333").has_value());
-    CHECK(fixture.project.check_playback("VIDEOAAA", "111222333", "d", fixture.now, true) ==
+    CHECK(fixture.project.check_playback("VIDEOAAA", "111222333", "d", fixture.now, /*spend=*/true) ==
           playback_result::plays);
-    CHECK(fixture.project.check_playback("VIDEOBBB", "111222333", "d", fixture.now, true) ==
+    CHECK(fixture.project.check_playback("VIDEOBBB", "111222333", "d", fixture.now, /*spend=*/true) ==
           playback_result::wrong_code);
     REQUIRE(fixture.add_buyer("GROUP001", "111222333").has_value());
-    CHECK(fixture.project.check_playback("VIDEOBBB", "111-222-333", "d", fixture.now, true) ==
+    CHECK(fixture.project.check_playback("VIDEOBBB", "111-222-333", "d", fixture.now, /*spend=*/true) ==
           playback_result::plays);
-    CHECK(fixture.project.check_playback("VIDEOBBB", "", "d", fixture.now, true) == playback_result::no_code);
+    CHECK(fixture.project.check_playback("VIDEOBBB", "", "d", fixture.now, /*spend=*/true) ==
+          playback_result::no_code);
 }
 
 TEST_CASE("each new device spends an activation until none is left, and updatebuyer gives more")
@@ -155,13 +156,13 @@ TEST_CASE("each new device spends an activation until none is left, and updatebu
     ppv_fixture fixture;
     REQUIRE(fixture.add_buyer("GROUP001", "123456789").has_value());
     const auto watch_on = [&](const char* device) {
-        return fixture.project.check_playback("VIDEOAAA", "123456789", device, fixture.now, true);
+        return fixture.project.check_playback("VIDEOAAA", "123456789", device, fixture.now, /*spend=*/true);
     };
     CHECK(watch_on("phone") == playback_result::plays);
     CHECK(watch_on("phone") == playback_result::plays);
     CHECK(watch_on("laptop") == playback_result::plays);
     CHECK(watch_on("tablet") == playback_result::no_activation);
-    CHECK(fixture.project.check_playback("VIDEOAAA", "123456789", "tablet", fixture.now, false) ==
+    CHECK(fixture.project.check_playback("VIDEOAAA", "123456789", "tablet", fixture.now, /*spend=*/false) ==
           playback_result::no_activation);
     CHECK(watch_on("phone") == playback_result::plays);
     buyer_request more;
@@ -178,9 +179,9 @@ TEST_CASE("access expires on time, in Moscow time")
 {
     ppv_fixture fixture;
     REQUIRE(fixture.add_buyer("GROUP001", "123456789", "2026-01-02 07:00:00").has_value()); // 04:00 UTC
-    CHECK(fixture.project.check_playback("VIDEOAAA", "123456789", "d", fixture.now, true) ==
+    CHECK(fixture.project.check_playback("VIDEOAAA", "123456789", "d", fixture.now, /*spend=*/true) ==
           playback_result::plays);
-    CHECK(fixture.project.check_playback("VIDEOAAA", "123456789", "d", fixture.now + 56min, true) ==
+    CHECK(fixture.project.check_playback("VIDEOAAA", "123456789", "d", fixture.now + 56min, /*spend=*/true) ==
           playback_result::expired);
     const auto forever = fixture.add_buyer("GROUP001", "123456789", "0000-00-00 00:00:00");
     CHECK_FALSE(forever->buyer->expires_at.has_value());
@@ -199,7 +200,7 @@ TEST_CASE("Moscow time round-trips")
     CHECK(parse_moscow_time("", "").has_value());
 }
 
-TEST_CASE("codes have eight characters whatever they stand for")
+TEST_CASE("generated codes have eight characters, and only a nine-digit code loses its hyphens")
 {
     CHECK(make_code('V', 1852228, 0) == "V1852228");
     CHECK(make_code('V', 700'000'001, 0).size() == 8);

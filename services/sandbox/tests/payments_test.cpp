@@ -132,15 +132,15 @@ TEST_CASE("partial refunds are limited to the amount paid")
 {
     shop_fixture sandbox;
     const auto id = sandbox.create_paid_payment();
-    const auto back = [&](const std::string& sum) {
+    const auto refund_sum = [&](const std::string& sum) {
         return sandbox.call_yookassa("POST", "refunds",
             {{"payment_id", id}, {"amount", rouble_amount(sum)}, {"receipt", receipt_for(sum)}});
     };
-    CHECK(back("500.00").value["status"] == "succeeded");
-    CHECK(back("1000.01").value["parameter"] == "amount");
+    CHECK(refund_sum("500.00").value["status"] == "succeeded");
+    CHECK(refund_sum("1000.01").value["parameter"] == "amount");
     sandbox.call_control("POST", "payments/" + id + "/refund", {{"amount", "999.99"}});
-    CHECK(back("0.01").status == 200);
-    CHECK(back("0.01").value["description"] == "Payment is already refunded");
+    CHECK(refund_sum("0.01").status == 200);
+    CHECK(refund_sum("0.01").value["description"] == "Payment is already refunded");
     CHECK(sandbox.call_yookassa("GET", "payments/" + id).value["refunded_amount"]["value"] == "1500.00");
     CHECK(sandbox.call_yookassa("GET", "refunds?payment_id=" + id).value["items"].size() == 3);
 }
@@ -230,31 +230,31 @@ TEST_CASE("a payment webhook is retried until it gets 200, with the injected fau
     CHECK(sandbox.received[2].value["object"]["id"] == id);
     CHECK(sandbox.received[2].body == sandbox.received[0].body);
 
-    const auto with = [&](const std::string& kind) {
+    const auto inject_webhook_fault = [&](const std::string& kind) {
         sandbox.received.clear();
         const auto set = sandbox.call_control(
             "POST", "faults", {{"target", "yookassa"}, {"kind", "webhook_" + kind}, {"count", 1}});
         REQUIRE(set.status == 201);
     };
-    with("doubled");
+    inject_webhook_fault("doubled");
     sandbox.create_paid_payment();
     sandbox.wait_for_webhooks(2);
     CHECK(sandbox.received[0].body == sandbox.received[1].body);
-    with("truncated");
+    inject_webhook_fault("truncated");
     sandbox.create_paid_payment();
     sandbox.wait_for_webhooks(2);
     CHECK(sandbox.received[1].body.starts_with(sandbox.received[0].body));
-    with("forged");
+    inject_webhook_fault("forged");
     sandbox.create_paid_payment();
     sandbox.wait_for_webhooks(2);
     CHECK((sandbox.received[0].value["object"]["amount"]["value"] == "15000.00" ||
            sandbox.received[1].value["object"]["amount"]["value"] == "15000.00"));
-    with("reordered");
+    inject_webhook_fault("reordered");
     const auto first = sandbox.create_paid_payment(), second = sandbox.create_paid_payment();
     sandbox.wait_for_webhooks(2);
     CHECK(sandbox.received[0].value["object"]["id"] == second);
     CHECK(sandbox.received[1].value["object"]["id"] == first);
-    with("lost");
+    inject_webhook_fault("lost");
     sandbox.create_paid_payment();
     const auto last = sandbox.create_paid_payment();
     sandbox.wait_for_webhooks(1);

@@ -84,7 +84,8 @@ TEST_CASE_METHOD(roster_fixture, "a row that no page shows is there when asked f
     CHECK(learners_count() == 3);
 }
 
-TEST_CASE_METHOD(roster_fixture, "pages from different orders show some rows twice and others never")
+TEST_CASE_METHOD(
+    roster_fixture, "shuffled pages repeat some rows and omit others, and the gradebook can be made empty")
 {
     add_students(60);
     call_control("PUT", "settings", {{"shuffle_pages", true}});

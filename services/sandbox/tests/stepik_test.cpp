@@ -71,7 +71,7 @@ TEST_CASE("consent gives the application a single-use authorization code")
     const auto denied =
         sandbox.send("POST", "/oauth2/authorize/", authorize_query + "&user=" + std::to_string(student));
     CHECK(denied.headers.get("Location") == "https://watch.example.org/back?error=access_denied&state=a%26b");
-    const auto agreed = [&] {
+    const auto obtain_code = [&] {
         const auto allowed = sandbox.send(
             "POST", "/oauth2/authorize/", authorize_query + "&allow=1&user=" + std::to_string(student));
         REQUIRE(allowed.status == 302);
@@ -86,7 +86,7 @@ TEST_CASE("consent gives the application a single-use authorization code")
                 "&redirect_uri=" + base::percent_encode(redirect_uri),
             {{"Authorization", "Basic " + base::to_base64("sandbox-client:sandbox-secret")}});
     };
-    const auto code = agreed();
+    const auto code = obtain_code();
     const auto tokens = redeem(code, "https://watch.example.org/back");
     REQUIRE(tokens.status == 200);
     CHECK(tokens.value.contains("refresh_token"));
@@ -106,7 +106,7 @@ TEST_CASE("consent gives the application a single-use authorization code")
     CHECK(sandbox.send("GET", "/api/courses/247644", "", own).value["courses"][0]["enrollment"] == 247644);
     CHECK(sandbox.get_from_stepik("/api/courses/247644").value["courses"][0]["enrollment"].is_null());
     CHECK(redeem(code, "https://watch.example.org/back").body == R"({"error":"invalid_grant"})");
-    CHECK(redeem(agreed(), "https://evil.example.org/").status == 400);
+    CHECK(redeem(obtain_code(), "https://evil.example.org/").status == 400);
 
     // The page lists who there is; a button is enough.
     const auto id = std::to_string(student);
@@ -119,7 +119,7 @@ TEST_CASE("consent gives the application a single-use authorization code")
     CHECK(empty.headers.get("Location") == "https://watch.example.org/back?error=access_denied&state=a%26b");
 }
 
-TEST_CASE("links that lead to Stepik and Telegram elsewhere lead to pages here")
+TEST_CASE("links to Stepik's and Telegram's pages open the sandbox's own pages")
 {
     sandbox_fixture sandbox;
     for (const auto* path : {"/course/247644", "/lesson/1855603", "/lesson/1855603/step/2"})
@@ -394,19 +394,19 @@ TEST_CASE("grades follow a pass after the staleness delay, or when refreshed")
               .value["course-grades"][0]["results"]["1855854-1"]["is_passed"] == true);
 }
 
-TEST_CASE("gzip only with the setting on and where asked for")
+TEST_CASE("a response is gzipped only if the setting is on and the client accepts it")
 {
     sandbox_fixture sandbox;
     sandbox.add_students(20, {{"passed_lessons", 5}});
     const std::string target = "/api/course-grades?course=247644&is_teacher=false";
-    const std::vector<std::pair<std::string, std::string>> with{
+    const std::vector<std::pair<std::string, std::string>> auth_header{
         {"Authorization", "Bearer " + sandbox.stepik_access_token()}};
-    const auto plain = sandbox.send("GET", target, {}, with, 10s, true);
+    const auto plain = sandbox.send("GET", target, {}, auth_header, 10s, /*accept_gzip=*/true);
     CHECK_FALSE(plain.headers.get("Content-Encoding").has_value());
     sandbox.call_control("PUT", "settings", {{"gzip", true}});
-    const auto unasked = sandbox.send("GET", target, {}, with, 10s, false);
+    const auto unasked = sandbox.send("GET", target, {}, auth_header, 10s, /*accept_gzip=*/false);
     CHECK_FALSE(unasked.headers.get("Content-Encoding").has_value());
-    const auto packed = sandbox.send("GET", target, {}, with, 10s, true);
+    const auto packed = sandbox.send("GET", target, {}, auth_header, 10s, /*accept_gzip=*/true);
     CHECK(packed.body.size() > 1'000'000);
     CHECK((packed.body == plain.body));
     CHECK(packed.headers.get("Vary") == "Accept-Encoding");

@@ -88,7 +88,7 @@ TEST_CASE("updates are redelivered until the bot confirms them")
     CHECK(sandbox.get_update_texts(0, {{"limit", 0}}) == strings{"one"});         // at least 1
     CHECK(sandbox.get_update_texts(sandbox.next + 1) == strings{"two", "three"}); // "one" is confirmed …
     CHECK(sandbox.get_update_texts(0) == strings{"two", "three"});                // … permanently
-    // Far off: nothing is lost.
+    // An offset far beyond the newest update confirms nothing.
     CHECK(sandbox.get_update_texts(sandbox.next + 100'000) == strings{"two", "three"});
     CHECK(sandbox.get_update_texts(-1) == strings{"three"}); // only the newest is kept
     CHECK(sandbox.get_update_texts(0) == strings{"three"});
@@ -110,7 +110,7 @@ TEST_CASE("a bot that keeps polling the same offset is throttled")
         return sandbox.call_bot("getUpdates", {{"offset", offset}}).value["result"].size();
     };
     CHECK(poll(sandbox.next) == 2);
-    CHECK(poll(sandbox.next) == 1); // within half a second (of a hundredth): one at a time
+    CHECK(poll(sandbox.next) == 1); // the same offset again within half a second gets one update
     CHECK(poll(sandbox.next + 1) == 1);
     const auto began = std::chrono::steady_clock::now();
     CHECK(poll(sandbox.next + 2) == 0);
@@ -138,7 +138,7 @@ TEST_CASE("a long poll ends with the first update, or by another call")
             const bool waits = co_await testkit::eventually_async(5s, is_waiting);
             CHECK(waits);
             co_await then();
-            co_await side.close(false);
+            co_await side.close(/*cancel=*/false);
             co_return out;
         });
     };

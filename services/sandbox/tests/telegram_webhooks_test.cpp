@@ -76,7 +76,7 @@ using strings = std::vector<std::string>;
 
 } // namespace
 
-TEST_CASE("a webhook gets what was waiting and what comes, with its secret, once")
+TEST_CASE("a webhook gets each queued and each new update once, with its secret")
 {
     webhook_fixture sandbox;
     sandbox.send_as_user(ann, "before");
@@ -119,7 +119,7 @@ TEST_CASE("a failing webhook receives an update again, and holds up only that ch
     sandbox.send_as_user(ann, "first");
     sandbox.send_as_user(ann, "second");
     sandbox.send_as_user(bob, "other");
-    // Again at once, then after 2 and 4 seconds (of a hundredth).
+    // The retries come at once, then after 2 and 4 seconds, which the time scale makes 20 and 40 ms.
     const auto received = sandbox.wait_for_texts(6);
     CHECK(std::chrono::steady_clock::now() - began >= 60ms);
     CHECK(std::ranges::count(received, "first") == 4);

@@ -7,7 +7,7 @@
 using namespace coursegate;
 using namespace std::chrono_literals;
 
-TEST_CASE("a child process has limits of memory and time without asking for them", "[process]")
+TEST_CASE("a child process has memory and time limits by default", "[process]")
 {
     const auto run = [](const char* script, stage::process_limits limits = {}) {
         boost::asio::io_context loop;

@@ -20,6 +20,7 @@ std::string with_length(const std::string& text)
     return std::string{static_cast<char>(text.size() >> 8), static_cast<char>(text.size())} + text;
 }
 
+// One RTMP message in chunks. Its `type` is 1 (set chunk size), 9 (video), 17 (AMF3 command) or 20 (AMF0 command).
 std::string chunks_of(char type, const std::string& body, std::size_t chunk_size = 128)
 {
     auto out = "\3\0\0\0\0"s + with_length(body).substr(0, 2) + type + "\0\0\0\0"s;
@@ -94,6 +95,7 @@ TEST_CASE("the owner with the most slots loses its oldest", "[ingest]")
     fair_slots slots(3);
     std::string evicted;
     std::vector<fair_slots::slot> held;
+    // A name's first letter is its owner. Returns the names of the slots that were evicted.
     const auto take = [&](const std::vector<std::string>& names) {
         evicted.clear();
         for (const auto& name : names)

@@ -24,7 +24,7 @@ struct live_stream : testkit::database
     }
 };
 
-// Anna watches on her phone, with the token "old". `changes` is SQL.
+// Anna watches on her phone, with the token "old". `changes` is SQL; the default changes nothing.
 std::string insert_viewing_sql(const std::string& changes = "ended = null")
 {
     return "insert into stage.viewing_sessions (token_hash, show_id, user_id, session_id, device, recording_days)"
@@ -61,8 +61,8 @@ std::string edge_request_sql(const std::string& purpose, const std::string& netw
 TEST_CASE("issue_playback_token admits one device for each ticket", "[gate]")
 {
     live_stream stream;
-    const auto on_laptop = issue_token_sql("laptop", "", false);
-    const auto renew = issue_token_sql("phone", "old", false);
+    const auto on_laptop = issue_token_sql("laptop", "", /*takes_over=*/false);
+    const auto renew = issue_token_sql("phone", "old", /*takes_over=*/false);
     const auto tokens = [](int count, const std::string& age) {
         return "insert into stage.token_counts (user_id, show_id, issued_token_count, since) values (md5('anna')::uuid, md5('show')::uuid, " +
                std::to_string(count) + ", " + time_ago_sql(age) + ")";
@@ -79,17 +79,17 @@ TEST_CASE("issue_playback_token admits one device for each ticket", "[gate]")
             {"a renewal", insert_viewing_sql(), renew, "(watch,)", "(new,)"},
             {"a second device", insert_viewing_sql(), on_laptop, "(elsewhere,phone)", "(old,)"},
             {"a token copied to another session", insert_viewing_sql(),
-                issue_token_sql("laptop", "old", false), "(elsewhere,phone)", "(old,)"},
-            {"a takeover", insert_viewing_sql(), issue_token_sql("laptop", "", true), "(watch,)",
-                "(new,) (old,moved)"},
-            {"a second tab", insert_viewing_sql(), issue_token_sql("phone", "", false), "(watch,)",
-                "(new,) (old,moved)"},
+                issue_token_sql("laptop", "old", /*takes_over=*/false), "(elsewhere,phone)", "(old,)"},
+            {"a takeover", insert_viewing_sql(), issue_token_sql("laptop", "", /*takes_over=*/true),
+                "(watch,)", "(new,) (old,moved)"},
+            {"a second tab", insert_viewing_sql(), issue_token_sql("phone", "", /*takes_over=*/false),
+                "(watch,)", "(new,) (old,moved)"},
             {"an idle first device", insert_viewing_sql("seen_at = " + time_ago_sql("15 s")), on_laptop,
                 "(watch,)", "(new,) (old,moved)"},
             {"a displaced page cannot renew", insert_viewing_sql("ended = 'moved'"), renew, "(moved,)",
                 "(old,moved)"},
             {"a displaced page can take over", insert_viewing_sql("ended = 'moved'"),
-                issue_token_sql("phone", "old", true), "(watch,)", "(new,) (old,moved)"},
+                issue_token_sql("phone", "old", /*takes_over=*/true), "(watch,)", "(new,) (old,moved)"},
             {"two tickets",
                 insert_viewing_sql() + "insert into tickets.test_rights table tickets.test_rights", on_laptop,
                 "(watch,)", "(new,) (old,)"},

@@ -6,7 +6,8 @@ using namespace coursegate::stage;
 
 TEST_CASE("no second of the private preview is kept", "[recording]")
 {
-    const aired_span live{100.5, 200, true};
+    const aired_span live{100.5, 200, /*follows_preview=*/true};
+    // The second of the segment from which it is kept; -1 if nothing is kept.
     const auto kept_from = [&](double begins, double ends) {
         const auto parts = spans_to_keep({"", {}, {begins, ends}}, {live});
         return parts.empty() ? -1 : parts.front().begins;
@@ -19,5 +20,6 @@ TEST_CASE("no second of the private preview is kept", "[recording]")
 
     CHECK(crosses_go_live({"", {}, {50, 101}}, live));
     CHECK_FALSE(crosses_go_live({"", {}, {100, 150}}, live));
-    CHECK_FALSE(crosses_go_live({"", {}, {50, 150}}, {100.5, 200, false})); // a full disk has room again
+    // The recording resumes because a full disk has room again.
+    CHECK_FALSE(crosses_go_live({"", {}, {50, 150}}, {100.5, 200, /*follows_preview=*/false}));
 }

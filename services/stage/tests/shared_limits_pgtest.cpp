@@ -29,21 +29,22 @@ TEST_CASE("a new worker of the origin is a crash, unless the origin was restarte
     data.sql("update stage.streams set encoder_connected_at = now() where show_id = md5('a')::uuid");
     const std::string known =
         "update stage.origin_health set worker_pid = 7, worker_seen_at = now() - interval '10 s';";
-    const auto sees = [](const std::string& values) {
+    const auto record_worker_sql = [](const std::string& values) {
         return "select stage.record_origin_worker(" + values + ")";
     };
     const std::string nothing = R"((""))";
     testkit::check_sql_cases(data, "stage",
         "select title from stage.origin_crashes join tickets.v_shows on show_id = any (show_ids) order by 1",
         {
-            {"the first response", "", sees("7, 600, now()"), nothing, ""},
-            {"the same worker", known, sees("7, 600, now()"), nothing, ""},
-            {"a restart", known, sees("8, 10, now()"), nothing, ""},
-            {"an outdated response", known, sees("6, 600, now() - interval '11 s'"), nothing, ""},
-            {"a crash", known, sees("8, 600, now()"), nothing, "(a)"},
+            {"the first response", "", record_worker_sql("7, 600, now()"), nothing, ""},
+            {"the same worker", known, record_worker_sql("7, 600, now()"), nothing, ""},
+            {"a restart", known, record_worker_sql("8, 10, now()"), nothing, ""},
+            {"an outdated response", known, record_worker_sql("6, 600, now() - interval '11 s'"), nothing,
+                ""},
+            {"a crash", known, record_worker_sql("8, 600, now()"), nothing, "(a)"},
             {"a crash before nginx reports the encoder",
                 known + "update stage.streams set key_accepted_at = now() where show_id = md5('c')::uuid",
-                sees("8, 600, now()"), nothing, "(a) (c)"},
+                record_worker_sql("8, 600, now()"), nothing, "(a) (c)"},
         });
 }
 
@@ -62,10 +63,10 @@ TEST_CASE("the last slot for browser streams goes to a course that has none")
             fed.push_back(session->show_id);
         return session.has_value();
     };
-    CHECK(claim(true));
-    CHECK(claim(true));
-    CHECK_FALSE(claim(true));
-    CHECK(claim(false));
+    CHECK(claim(/*is_last_slot=*/true));
+    CHECK(claim(/*is_last_slot=*/true));
+    CHECK_FALSE(claim(/*is_last_slot=*/true));
+    CHECK(claim(/*is_last_slot=*/false));
 }
 
 TEST_CASE("the last fifth of a chat is for staff and for viewers who have written little")

@@ -165,7 +165,6 @@ row_decision evaluate_lessons(const std::vector<step_result>& steps,
         if (!stored_states.contains(lesson_id) || state != stored)
             row.changes.push_back({.lesson_id = lesson_id,
                 .state = state,
-                .newly_passed = state.passed && !stored.passed,
                 .has_solved_more = state.steps_passed > stored.steps_passed,
                 .newly_in_review = state.in_review_since && !stored.in_review_since});
         first = last;

@@ -62,11 +62,11 @@ struct read_context
     bool backfill = false; // the row's passes may be old: see storage/gradebook_row_writer.hpp
 };
 
+// Whether a pass is new is decided when it is stored: see upsert_lesson_rows in storage/gradebook_row_writer.cpp.
 struct lesson_change
 {
     std::int64_t lesson_id = 0;
     lesson_state state;
-    bool newly_passed = false;
     bool has_solved_more = false; // more tasks are passed than before
     bool newly_in_review = false;
 };

@@ -11,8 +11,8 @@ BOOST_DESCRIBE_STRUCT(
 
 namespace {
 
-// `lesson_ids` are the lessons that some enrolled student has yet to pass. `offset 0` keeps PostgreSQL from flattening
-// a subquery.
+// `lesson_ids` are the lessons that some enrolled student has yet to pass. `offset 0` (decision 109) keeps PostgreSQL
+// from flattening a subquery.
 constexpr db::statement select_course_sizes{"learning.select_course_sizes", R"(
     select c.course_id, c.discovery,
       case when c.progress_source = 'grade_book' then coalesce(c.last_page, 1) end as pages,

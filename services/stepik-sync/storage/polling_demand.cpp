@@ -71,6 +71,7 @@ constexpr db::statement select_page_demand{"learning.select_page_demand", R"(
 // The students who may be polled next: those who are active or have a page open, and then the inactive ones.
 // $1 courses, $2 their fixed sweep intervals or 0, $3 rows of each kind, $4 active_seconds,
 // $5 min_poll_seconds, $6 min_round_seconds, $7 idle_sweep_seconds
+// `offset 0` keeps the planner from flattening the subquery `active` (decision 109).
 constexpr db::statement select_student_demand{"learning.select_student_demand", R"(
     with readable as not materialized (
       select course_id, stepik_user_id, poll_backoff, is_awaited, has_solved_last_task,

@@ -58,35 +58,41 @@ evaluation evaluate(const std::vector<step_result>& steps,
 TEST_CASE("a task that was deleted is not waited for")
 {
     CHECK(evaluate(row_with_open_steps({3}), course_with_tasks({1, 2}, {3})) ==
-          evaluation{true, false, 2, 2, {}});
+          evaluation{.passed = true, .undecided = false, .steps_passed = 2, .steps_total = 2, .missing = {}});
 }
 
 TEST_CASE("a task that was replaced has to be solved, whatever the row lists")
 {
     // The row does not list the new task, so it is evaluated again.
-    CHECK(evaluate(row_with_open_steps({3}), course_with_tasks({1, 2, 4}, {3})) ==
-          evaluation{false, true, 2, 3, {4}});
-    CHECK(evaluate(row_with_open_steps({3, 4}), course_with_tasks({1, 2, 4}, {3})) ==
-          evaluation{false, false, 2, 3, {4}});
+    CHECK(
+        evaluate(row_with_open_steps({3}), course_with_tasks({1, 2, 4}, {3})) ==
+        evaluation{.passed = false, .undecided = true, .steps_passed = 2, .steps_total = 3, .missing = {4}});
+    CHECK(
+        evaluate(row_with_open_steps({3, 4}), course_with_tasks({1, 2, 4}, {3})) ==
+        evaluation{.passed = false, .undecided = false, .steps_passed = 2, .steps_total = 3, .missing = {4}});
 }
 
 TEST_CASE("a lesson whose tasks were all deleted is not passed by what was solved of them")
 {
-    CHECK(evaluate(row_with_open_steps({3}), course_with_tasks({}, {1, 2, 3})) ==
-          evaluation{false, false, 0, 0, {}});
+    CHECK(
+        evaluate(row_with_open_steps({3}), course_with_tasks({}, {1, 2, 3})) ==
+        evaluation{.passed = false, .undecided = false, .steps_passed = 0, .steps_total = 0, .missing = {}});
 }
 
 TEST_CASE("a step that the structure never had is gone if the lesson was read after the row had listed it")
 {
     CHECK(evaluate(row_with_open_steps({3}), course_with_tasks({1, 2}), noon - 1min) ==
-          evaluation{true, false, 2, 2, {}});
+          evaluation{.passed = true, .undecided = false, .steps_passed = 2, .steps_total = 2, .missing = {}});
     // Listed since the lesson was read, or for the first time: it may be new.
-    CHECK(evaluate(row_with_open_steps({3}), course_with_tasks({1, 2}), noon + 1min) ==
-          evaluation{false, true, 2, 3, {3}});
     CHECK(
-        evaluate(row_with_open_steps({3}), course_with_tasks({1, 2})) == evaluation{false, true, 2, 3, {3}});
-    CHECK(evaluate(row_with_open_steps({3, 5}), course_with_tasks({1, 2}, {5})) ==
-          evaluation{false, true, 2, 3, {3}});
+        evaluate(row_with_open_steps({3}), course_with_tasks({1, 2}), noon + 1min) ==
+        evaluation{.passed = false, .undecided = true, .steps_passed = 2, .steps_total = 3, .missing = {3}});
+    CHECK(
+        evaluate(row_with_open_steps({3}), course_with_tasks({1, 2})) ==
+        evaluation{.passed = false, .undecided = true, .steps_passed = 2, .steps_total = 3, .missing = {3}});
+    CHECK(
+        evaluate(row_with_open_steps({3, 5}), course_with_tasks({1, 2}, {5})) ==
+        evaluation{.passed = false, .undecided = true, .steps_passed = 2, .steps_total = 3, .missing = {3}});
 }
 
 TEST_CASE("an entry without an id may be any task: the row decides")

@@ -34,7 +34,7 @@ struct health_world : world
     std::string first_problem() { return query_value("select problems[1] from v_course_health"); }
 };
 
-TEST_CASE_METHOD(health_world, "a wrong secret, then the right one")
+TEST_CASE_METHOD(health_world, "a wrong secret is reported until it is corrected")
 {
     stub.add_student(ann);
     stub.client_secret = "right";
@@ -96,7 +96,8 @@ TEST_CASE_METHOD(health_world, "a secret that was fixed at Stepik's side is foun
     CHECK(problem_names().empty());
 }
 
-TEST_CASE_METHOD(health_world, "a secret encrypted with another key")
+TEST_CASE_METHOD(
+    health_world, "a secret that is encrypted with another key is reported, and Stepik is not called")
 {
     const base::keyring others(base::secret(base::to_base64(std::string(32, 'x'))));
     const std::string row = std::to_string(stub_stepik::course_id);
@@ -113,7 +114,7 @@ TEST_CASE_METHOD(health_world, "a secret encrypted with another key")
     CHECK(problem_names().empty());
 }
 
-TEST_CASE_METHOD(health_world, "a gradebook that the application's owner may not see")
+TEST_CASE_METHOD(health_world, "a hidden gradebook or student list is reported until it is visible")
 {
     stub.add_student(ann);
     stub.can_view_grades = false;
@@ -168,7 +169,7 @@ TEST_CASE_METHOD(health_world, "a pause that Stepik asked for is shown while it 
     CHECK(problem_names().empty());
 }
 
-TEST_CASE_METHOD(health_world, "a course without lessons")
+TEST_CASE_METHOD(health_world, "a course without lessons is reported")
 {
     stub.modules.clear();
     deliver_course_connected();
@@ -209,7 +210,7 @@ TEST_CASE_METHOD(health_world, "a new course has no problem until its first eval
     CHECK(query_value("select kind from v_problems where course_id = 77") == "sweeps_late");
 }
 
-TEST_CASE_METHOD(health_world, "an unknown course")
+TEST_CASE_METHOD(health_world, "a course that Stepik does not know is reported until it is found")
 {
     stub.overrides["/api/courses"] = {stub_stepik::error_response(404, "Not found.")};
     run_schedule_tick();

@@ -11,6 +11,7 @@ TEST_CASE_METHOD(world, "a 429 pauses the refused credentials, then their course
         std::string name;
         std::vector<stepik::caller> refused, paused, unaffected;
     };
+    // A caller is {course, student}. Student 0 is the course's application, and {0, 0} the one that refreshes tokens.
     const auto test_case = GENERATE(values<example>({
         {"an application", {{1, 0}}, {{1, 0}}, {{1, ann}, {2, 0}}},
         {"a student", {{1, ann}}, {{1, ann}, {2, ann}}, {{1, 0}, {1, ben}}},

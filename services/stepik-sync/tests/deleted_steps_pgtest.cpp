@@ -97,7 +97,7 @@ TEST_CASE_METHOD(vanishing_world, "steps that Stepik does not show us are not go
     CHECK(students_who_passed().empty());
 }
 
-TEST_CASE_METHOD(vanishing_world, "a lesson that is gone with its tasks is not passed by that")
+TEST_CASE_METHOD(vanishing_world, "deleting a lesson with its tasks does not make anybody pass it")
 {
     initial_sync();
     stub.modules[1].lessons.pop_back();

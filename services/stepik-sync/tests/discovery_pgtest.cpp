@@ -75,7 +75,8 @@ TEST_CASE("a small free course spends spare calls on students who have long been
     CHECK(course.take_pass_events().size() == 1);
 }
 
-TEST_CASE_METHOD(idle_course, "a new submission has its student read, and nobody else", "[discovery]")
+TEST_CASE_METHOD(idle_course,
+    "a new submission causes a read of its student's progress, and of nobody else's", "[discovery]")
 {
     stub.pass_lesson(ann, 10);
     follow_hints();

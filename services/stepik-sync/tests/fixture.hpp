@@ -109,10 +109,10 @@ public:
     world() : keys(base::secret(base::to_base64(std::string(32, 'k')))), stub(loop.get_executor())
     {
         // Module 1: lesson 10 (two tasks), 11 (theory). Module 2: lesson 20 (one task), 21 (three).
-        stub.modules = {{1, {{10, {{100, "text"}, {101, "choice"}, {102, "code"}}, false},
-                                {11, {{110, "video"}}, false}}},
-            {2, {{20, {{200, "string"}}, false},
-                    {21, {{210, "sql"}, {211, "sql"}, {212, "number"}}, false}}}};
+        stub.modules = {{1, {{10, {{100, "text"}, {101, "choice"}, {102, "code"}}, /*hidden=*/false},
+                                {11, {{110, "video"}}, /*hidden=*/false}}},
+            {2, {{20, {{200, "string"}}, /*hidden=*/false},
+                    {21, {{210, "sql"}, {211, "sql"}, {212, "number"}}, /*hidden=*/false}}}};
         database.owner().execute_plain("set search_path = learning");
         testkit::run(loop, [this]() { return stub.server().start(); });
         first_instance = add_instance("one");

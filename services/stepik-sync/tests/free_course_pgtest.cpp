@@ -40,6 +40,7 @@ struct free_course : world
         const auto saved = co_await process->reader.read_and_save(course, vera, call_priority::scheduled);
         co_return saved.has_value() ? std::error_code() : saved.error().code;
     }
+    // Polls Vera and returns the error, so CHECK_FALSE(poll_student()) checks for success.
     std::error_code poll_student()
     {
         return run_on_loop([&] { return poll_on(first_instance); });
@@ -137,7 +138,7 @@ TEST_CASE_METHOD(free_course, "two instances refresh a student's token once", "[
         async::task_group both(loop.get_executor());
         for (auto* process : {first_instance, second_instance})
             both.spawn("test.read", [this, process]() -> async::task<void> { co_await poll_on(process); });
-        co_await both.close(false);
+        co_await both.close(/*cancel=*/false);
     });
     CHECK_FALSE(poll_student());
     CHECK(stub.calls["/oauth2/token/"] == 1);
@@ -209,12 +210,12 @@ TEST_CASE_METHOD(
         database.owner().transact([&](db::transaction& tx) { record_poll(tx, planned, has_failed); });
     };
     sql("update enrollments set last_read_at = now() - interval '4 minutes'");
-    poll(true);
-    poll(true);
+    poll(/*has_failed=*/true);
+    poll(/*has_failed=*/true);
     CHECK(problems().empty());
-    poll(true);
+    poll(/*has_failed=*/true);
     CHECK(problems() == "stepik_incomplete 1");
-    poll(false);
+    poll(/*has_failed=*/false);
     CHECK(problems().empty());
     sql("update courses set structure_failures = 3");
     CHECK_THAT(query_value("select reasons from v_problems"), Catch::Contains("lessons and tasks"));

@@ -43,7 +43,7 @@ states apply_lesson_changes(states stored_states, const row_decision& decision)
 
 } // namespace
 
-TEST_CASE("when a lesson is passed, case by case")
+TEST_CASE("a lesson is passed when all its steps are, and stays passed")
 {
     struct row
     {
@@ -55,17 +55,19 @@ TEST_CASE("when a lesson is passed, case by case")
         int steps_passed, steps_total;
         std::vector<std::int64_t> missing;
     };
-    lesson_state latest_passed_at;
-    latest_passed_at.passed = true;
-    latest_passed_at.steps_passed = 2;
-    latest_passed_at.steps_total = 2;
-    latest_passed_at.latest_passed_at = noon - 1h;
-    latest_passed_at.seen_at = noon - 1h;
+    lesson_state passed_before;
+    passed_before.passed = true;
+    passed_before.steps_passed = 2;
+    passed_before.steps_total = 2;
+    passed_before.latest_passed_at = noon - 1h;
+    passed_before.seen_at = noon - 1h;
     lesson_state open_before;
     open_before.steps_passed = 1;
     open_before.steps_total = 2;
     open_before.missing_steps = {2};
 
+    // A "young" step is one that the structure has only recently gained. After the inputs, each case has `passed`,
+    // `newly`, `undecided`, the passed and the total steps, and the missing ones.
     const std::vector<row> cases = {
         {"all results passed", {make_result(1, true), make_result(2, true)}, {}, {}, true, true, false, 2, 2,
             {}},
@@ -78,11 +80,11 @@ TEST_CASE("when a lesson is passed, case by case")
             {{judged_lesson, open_before}}, {}, true, true, false, 2, 2, {}},
         {"a step inserted into a passed lesson does not lock it again",
             {make_result(1, true), make_result(2, true), make_result(3, false)},
-            {{judged_lesson, latest_passed_at}}, {}, true, false, false, 2, 3, {3}},
+            {{judged_lesson, passed_before}}, {}, true, false, false, 2, 3, {3}},
         {"a result taken back does not lock it again", {make_result(1, true), make_result(2, false)},
-            {{judged_lesson, latest_passed_at}}, {}, true, false, false, 1, 2, {2}},
+            {{judged_lesson, passed_before}}, {}, true, false, false, 1, 2, {2}},
         {"a young step of a passed lesson changes nothing but the counts", {make_result(1, true)},
-            {{judged_lesson, latest_passed_at}}, {{judged_lesson, {9}}}, true, false, false, 1, 1, {}},
+            {{judged_lesson, passed_before}}, {{judged_lesson, {9}}}, true, false, false, 1, 1, {}},
         {"a young step that the row lacks delays the decision", {make_result(1, true), make_result(2, true)},
             {}, {{judged_lesson, {9}}}, false, false, true, 2, 3, {9}},
         {"a young step in the row and passed delays nothing", {make_result(1, true), make_result(9, true)},
@@ -103,7 +105,8 @@ TEST_CASE("when a lesson is passed, case by case")
         const auto& change = decision.changes.front();
         CHECK(change.lesson_id == judged_lesson);
         CHECK(change.state.passed == test_case.passed);
-        CHECK(change.newly_passed == test_case.newly);
+        const bool is_passed_by_this_read = change.state.passed && change.state.seen_at == noon;
+        CHECK(is_passed_by_this_read == test_case.newly);
         CHECK(decision.undecided == test_case.undecided);
         CHECK(change.state.steps_passed == test_case.steps_passed);
         CHECK(change.state.steps_total == test_case.steps_total);
@@ -124,9 +127,9 @@ TEST_CASE("lessons of one row are decided each for itself, and only what differs
         make_result(1, true, 5), make_result(2, false, 6), make_result(3, true, 7)};
     auto first = evaluate_lessons(steps, {}, {}, read_context_at(noon));
     REQUIRE(first.changes.size() == 3);
-    CHECK(first.changes[0].newly_passed);
-    CHECK_FALSE(first.changes[1].newly_passed);
-    CHECK(first.changes[2].newly_passed);
+    CHECK(first.changes[0].state.passed);
+    CHECK_FALSE(first.changes[1].state.passed);
+    CHECK(first.changes[2].state.passed);
 
     const auto stored = apply_lesson_changes({}, first);
     CHECK(evaluate_lessons(steps, stored, {}, read_context_at(noon + 5min, noon)).changes.empty());
@@ -136,7 +139,7 @@ TEST_CASE("lessons of one row are decided each for itself, and only what differs
     const auto second = evaluate_lessons(later, stored, {}, read_context_at(noon + 5min, noon));
     REQUIRE(second.changes.size() == 1);
     CHECK(second.changes[0].lesson_id == 6);
-    CHECK(second.changes[0].newly_passed);
+    CHECK(second.changes[0].state.passed);
 }
 
 TEST_CASE("lessons that are not in the row keep their state")
@@ -159,7 +162,7 @@ TEST_CASE("a delayed decision is made one sweep later, with the timestamps of th
     // The step never turned up in the grades: it is not waited for.
     const auto decided = evaluate_lessons(steps, stored, {}, read_context_at(noon + 5min, noon));
     REQUIRE(decided.changes.size() == 1);
-    CHECK(decided.changes[0].newly_passed);
+    CHECK(decided.changes[0].state.passed);
     CHECK_FALSE(decided.undecided);
     CHECK(decided.changes[0].state.earliest_passed_at == noon - 5min);
     CHECK(decided.changes[0].state.latest_passed_at == noon);
@@ -178,13 +181,13 @@ TEST_CASE("a delayed decision is made one sweep later, with the timestamps of th
 TEST_CASE("the pass lies between two syncs, bounded by the student's last activity")
 {
     const std::vector<step_result> steps = {make_result(1, true)};
-    const auto clocks = [&](const read_context& context) {
+    const auto state_after = [&](const read_context& context) {
         return evaluate_lessons(steps, {}, {}, context).changes.at(0).state;
     };
 
     SECTION("the first sync has no lower end")
     {
-        const auto state = clocks(read_context_at(noon));
+        const auto state = state_after(read_context_at(noon));
         CHECK_FALSE(state.earliest_passed_at);
         CHECK(state.latest_passed_at == noon);
         CHECK(state.seen_at == noon);
@@ -193,7 +196,7 @@ TEST_CASE("the pass lies between two syncs, bounded by the student's last activi
     {
         auto r = read_context_at(noon, noon - 5min);
         r.last_viewed = noon - 2min;
-        const auto state = clocks(r);
+        const auto state = state_after(r);
         CHECK(state.earliest_passed_at == noon - 5min);
         CHECK(state.latest_passed_at == noon - 2min);
         CHECK(state.seen_at == noon);
@@ -202,20 +205,20 @@ TEST_CASE("the pass lies between two syncs, bounded by the student's last activi
     {
         auto r = read_context_at(noon, noon - 5min);
         r.last_viewed = noon - 10min;
-        CHECK(clocks(r).latest_passed_at == noon);
+        CHECK(state_after(r).latest_passed_at == noon);
     }
     SECTION("a clock ahead of ours does not narrow the interval")
     {
         auto r = read_context_at(noon, noon - 5min);
         r.last_viewed = noon + 1min;
-        CHECK(clocks(r).latest_passed_at == noon);
+        CHECK(state_after(r).latest_passed_at == noon);
     }
     SECTION("a course's first sweep finds old passes")
     {
         auto context = read_context_at(noon);
         context.backfill = true;
         context.last_viewed = noon - 24h * 90;
-        const auto s = clocks(context);
+        const auto s = state_after(context);
         CHECK(s.backfill);
         CHECK(s.latest_passed_at == noon - 24h * 90);
     }

@@ -5,7 +5,7 @@
 using namespace coursegate::stepik_sync;
 using namespace std::chrono_literals;
 
-TEST_CASE("which absences are plausible")
+TEST_CASE("a mass absence is plausible only if the course's learner count confirms it")
 {
     struct row
     {
@@ -48,6 +48,6 @@ TEST_CASE("lookups of an absent student back off, but never stop")
     CHECK(all > 9 * 24h); // fourteen calls
     CHECK(backoff_after_absence(1000, 300s) == 7 * 24h);
     CHECK(backoff_after_absence(5, 86'400s) == 24h);
-    CHECK(backoff_after_absence(2, 300s, true) == 1200s);
-    CHECK(backoff_after_absence(3, 300s, true) == 7 * 24h);
+    CHECK(backoff_after_absence(2, 300s, /*is_in_other_course=*/true) == 1200s);
+    CHECK(backoff_after_absence(3, 300s, /*is_in_other_course=*/true) == 7 * 24h);
 }

@@ -49,7 +49,7 @@ struct polling_fixture : world
         poller schedule{daemon.sweeps, daemon.reader, submissions, daemon.pool};
         async::task_group background{loop.get_executor()};
         run_on_loop([&]() { return schedule.tick(background); });
-        run_on_loop([&]() { return background.close(false); });
+        run_on_loop([&]() { return background.close(/*cancel=*/false); });
     }
 };
 

@@ -167,7 +167,8 @@ TEST_CASE_METHOD(polling_world,
     const auto readings =
         run_on_loop([&]() { return first_instance->sweeps.run_schedule_tick(); }).student_polls;
     REQUIRE(readings.size() == 1);
-    database.owner().transact([&](db::transaction& tx) { record_poll(tx, readings[0], false); });
+    database.owner().transact(
+        [&](db::transaction& tx) { record_poll(tx, readings[0], /*has_failed=*/false); });
     backdate_students("4 minutes"); // ten intervals of 90 s would be 15 minutes
     CHECK(planned_students().empty());
     backdate_students("2 minutes");

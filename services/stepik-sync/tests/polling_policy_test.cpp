@@ -10,6 +10,8 @@ namespace {
 
 using student_ids = std::vector<std::int64_t>;
 
+// The order in which one plan reads the students. A watched one is {id, seconds since the last read, is_active,
+// has_one_task_left}.
 student_ids polling_order(std::vector<watched_student> watched, student_ids inactive = {})
 {
     student_ids out;
@@ -62,7 +64,7 @@ TEST_CASE("inactive students are read less and less often, but never dropped", "
     CHECK(inactive_backoff(3600) == 1);
     CHECK(inactive_backoff(25 * 3600) == 5);
     CHECK(inactive_backoff(1e10) == 100);
-    CHECK(inactive_backoff(25 * 3600, true) == 0.5);
+    CHECK(inactive_backoff(25 * 3600, /*has_solved_last_task=*/true) == 0.5);
 }
 
 TEST_CASE("students with one task left go first, but do not starve the others", "[polling]")
@@ -142,6 +144,7 @@ TEST_CASE("courses get equal shares, whatever their size", "[polling]")
 
 TEST_CASE("a plan has only as many calls as the budget can make soon", "[polling]")
 {
+    // A budget is {calls per second, concurrency, pages in flight, polls in flight}.
     const auto planned = [](const polling_budget& limits) {
         return plan_calls({course_with(1, 500, 100)}, limits, {}, 0).calls.size();
     };

@@ -14,6 +14,7 @@ struct promised_wait
 };
 
 // Evaluates the passes of all seeds together: one seed of a small course has too few for a stable p95.
+// A course is {{students, has_gradebook, has_submissions}, longest median wait, longest p95 wait}.
 void check_waits(unsigned seeds, const std::vector<promised_wait>& school)
 {
     std::vector<course_shape> shapes;

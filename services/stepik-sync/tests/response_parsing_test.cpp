@@ -116,7 +116,7 @@ TEST_CASE("the layout is the set of steps, whatever their positions and outcomes
     CHECK(layout != results_of(more).layout);
 }
 
-TEST_CASE("rows in every tolerable form")
+TEST_CASE("rows with missing, null or unknown fields are accepted")
 {
     const std::vector<std::string> fine = {
         R"({"user":1,"results":{},"unknown":{"a":[1,{"b":null}]},"is_teacher":false})",
@@ -184,7 +184,7 @@ TEST_CASE("an invalid gradebook page is an error, not an empty page")
     }
 }
 
-TEST_CASE("results in every tolerable form")
+TEST_CASE("results with null, unknown or repeated entries are accepted")
 {
     auto body = grades_page_body(R"({"user":1,"results":{
         "7-1":{"step_id":5,"is_passed":true,"score":0.0,"is_review_started":true},
@@ -246,31 +246,32 @@ TEST_CASE("the recorded course object shows our missing permissions")
     CHECK_FALSE(course.version_tag.empty());
 }
 
-TEST_CASE("a course's mark differs when it was edited and only then")
+TEST_CASE("a course's version tag changes when it is edited, and only then")
 {
-    const auto mark = [](std::string body) {
+    const auto version_tag_of = [](std::string body) {
         auto courses = parse_courses(body);
         REQUIRE(courses.has_value());
         return courses->items.at(0).version_tag;
     };
-    CHECK(mark(R"({"courses":[{"id":1,"is_public":true}]})") !=
-          mark(R"({"courses":[{"id":1,"is_public":false}]})"));
-    const auto before = mark(
+    CHECK(version_tag_of(R"({"courses":[{"id":1,"is_public":true}]})") !=
+          version_tag_of(R"({"courses":[{"id":1,"is_public":false}]})"));
+    const auto before = version_tag_of(
         R"({"courses":[{"id":1,"sections":[2,3],"total_units":5,"update_date":"2026-01-01T00:00:00Z","learners_count":4}]})");
     CHECK(before ==
-          mark(R"({"courses":[{"id":1,"sections":[2,3],"total_units":5,"update_date":"2026-01-01T00:00:00Z",)"
-               R"("learners_count":5,"learners_group":7,"is_favorite":true}]})"));
+          version_tag_of(
+              R"({"courses":[{"id":1,"sections":[2,3],"total_units":5,"update_date":"2026-01-01T00:00:00Z",)"
+              R"("learners_count":5,"learners_group":7,"is_favorite":true}]})"));
     CHECK(
         before !=
-        mark(
+        version_tag_of(
             R"({"courses":[{"id":1,"sections":[3,2],"total_units":5,"update_date":"2026-01-01T00:00:00Z"}]})"));
     CHECK(
         before !=
-        mark(
+        version_tag_of(
             R"({"courses":[{"id":1,"sections":[2,3],"total_units":6,"update_date":"2026-01-01T00:00:00Z"}]})"));
     CHECK(
         before !=
-        mark(
+        version_tag_of(
             R"({"courses":[{"id":1,"sections":[2,3],"total_units":5,"update_date":"2026-01-01T00:00:01Z"}]})"));
 }
 
@@ -319,7 +320,7 @@ TEST_CASE("objects without an id are counted and left out")
     CHECK(steps->items[0].block.empty());
 }
 
-TEST_CASE("tokens")
+TEST_CASE("a token response needs an access token, and its lifetime defaults to ten minutes")
 {
     const auto token = parse_token(read_fixture("token.json"));
     REQUIRE(token.has_value());

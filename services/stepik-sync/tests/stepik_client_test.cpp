@@ -259,7 +259,7 @@ TEST_CASE_METHOD(fixture, "a transient error is retried")
     CHECK(budget.in_flight == 0);
 }
 
-TEST_CASE_METHOD(fixture, "three failures are a failure")
+TEST_CASE_METHOD(fixture, "a call fails after three server errors")
 {
     for (int i = 0; i < 3; ++i)
         stub.overrides["/api/course-grades"].push_back(http::response::html(503, "busy"));
@@ -329,7 +329,8 @@ TEST_CASE_METHOD(fixture, "a single object that fails is isolated and skipped")
     CHECK(steps->missing == std::set<std::int64_t>{5});
 }
 
-TEST_CASE_METHOD(fixture, "the course object")
+TEST_CASE_METHOD(
+    fixture, "a course is fetched with its permissions and sections, and an empty list means not found")
 {
     const auto course = fetch_course();
     REQUIRE(course.has_value());

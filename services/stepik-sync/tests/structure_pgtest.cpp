@@ -167,8 +167,7 @@ TEST_CASE_METHOD(structure_world, "a failed sync is retried after a backoff")
         stub.overrides["/api/units"].push_back(stub_stepik::error_response(403, "no"));
     run_schedule_tick();
     deliver_work();
-    SUCCEED("nothing is parked");
-    CHECK(query_value("select structure_failures = 0 or structure_due_at > now() from courses") == "t");
+    CHECK(query_value("select structure_failures > 0 and structure_due_at > now() from courses") == "t");
 
     stub.overrides.clear();
     resync();

@@ -29,12 +29,13 @@ TEST_CASE_METHOD(world, "the first sweep stores every student and finds old pass
 {
     stub.add_student(ann);
     stub.add_student(ben);
-    stub.students.push_back({900000001, nlohmann::ordered_json::object(), "", true});
+    stub.students.push_back(
+        {900000001, nlohmann::ordered_json::object(), /*last_viewed=*/"", /*is_teacher=*/true});
     stub.honours_is_teacher = false;
     stub.pass_lesson(ann, 20);
     initial_sync();
 
-    CHECK(query_value("select count(*) from enrollments") == "2"); // the teacher is none
+    CHECK(query_value("select count(*) from enrollments") == "2"); // the teacher is not stored
     CHECK(query_value("select bool_and(in_first_sweep) from enrollments") == "t");
     CHECK(query_value("select count(*) from lesson_progress") == "6"); // the theory lesson has no results
     CHECK(query_value("select count(*) from lesson_progress where passed") == "1");
@@ -57,7 +58,8 @@ TEST_CASE_METHOD(world, "the first sweep stores every student and finds old pass
           "2 1 1");
 }
 
-TEST_CASE_METHOD(world, "a sweep that finds nothing new writes one time and sends nothing")
+TEST_CASE_METHOD(
+    world, "a sweep that finds nothing new updates only the time of the read, and publishes nothing")
 {
     for (int i = 0; i < 5; ++i)
         stub.add_student(ann + i);
@@ -210,7 +212,8 @@ TEST_CASE_METHOD(world, "the same page handled twice at the same time publishes 
     int done = 0;
     int published = 0;
     const auto save = [&](instance* daemon) -> async::task<void> {
-        const auto saved = co_await daemon->sweeps.save_page(*claim, true, 20, 0, rows);
+        const auto saved = co_await daemon->sweeps.save_page(
+            *claim, /*is_last=*/true, /*rows_on_page=*/20, /*malformed=*/0, rows);
         published += static_cast<int>(saved.rows.passes.size());
         ++done;
     };

@@ -18,8 +18,8 @@ TEST_CASE("the page count comes from the last sweep, or else from the number of 
 
 TEST_CASE("a course whose last sweep failed is probed with one page")
 {
-    CHECK(pages_at_start(50, true) == 50);
-    CHECK(pages_at_start(50, false) == 1);
+    CHECK(pages_at_start(50, /*last_sweep_was_good=*/true) == 50);
+    CHECK(pages_at_start(50, /*last_sweep_was_good=*/false) == 1);
 }
 
 TEST_CASE("the last scheduled page schedules what is missing")

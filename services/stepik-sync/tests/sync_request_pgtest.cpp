@@ -98,7 +98,8 @@ TEST_CASE_METHOD(request_world, "within the cooldown a student is not fetched ag
 TEST_CASE_METHOD(request_world, "the response says if the user is not enrolled, or teaches")
 {
     stub.add_student(ann);
-    stub.students.push_back({900000001, nlohmann::ordered_json::object(), "", true});
+    stub.students.push_back(
+        {900000001, nlohmann::ordered_json::object(), /*last_viewed=*/"", /*is_teacher=*/true});
     initial_sync();
     take_events();
     const auto unknown = deliver_request(make_request(12345));

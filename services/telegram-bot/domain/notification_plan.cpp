@@ -38,7 +38,7 @@ notification_plan plan_notifications(const std::vector<lesson_unlock>& waiting,
             out.drops.push_back({unlock, "unlock timed out"});
         else if (unlock.status == lesson_unlock::lesson_status::pending) {
             set_if_earlier(out.next_check, next_poll_time(unlock, now));
-            out.is_urgent = out.is_urgent || !unlock.is_backfill;
+            out.has_fresh_unlock_left = out.has_fresh_unlock_left || !unlock.is_backfill;
         }
         else
             (unlock.is_backfill ? backfill : fresh).push_back(unlock);
@@ -54,7 +54,7 @@ notification_plan plan_notifications(const std::vector<lesson_unlock>& waiting,
             out.to_notify = fresh;
         else {
             set_if_earlier(out.next_check, due);
-            out.is_urgent = true;
+            out.has_fresh_unlock_left = true;
         }
     }
 

@@ -57,7 +57,7 @@ struct notification_plan
     };
     std::vector<drop> drops;
     std::optional<base::time_point> next_check{}; // nullopt: nothing is left
-    bool is_urgent = false;                       // something other than backfill is left
+    bool has_fresh_unlock_left = false;           // an unlock that is not backfill still waits
 };
 
 // `notified_at`: the student's last notification.

@@ -18,6 +18,7 @@ namespace {
 using db::get;
 using db::get_optional;
 
+// In this table, is_urgent means that the subscriber is claimed before the others who are due.
 constexpr db::statement upsert_subscriber{"telegram.upsert_subscriber", R"(
     insert into telegram.notification_recipients as l (user_id, is_urgent, due_at)
     values ($1, $2, now() + $3::bigint * interval '1 millisecond')
@@ -68,6 +69,7 @@ constexpr db::statement update_subscriber{"telegram.update_subscriber", R"(
 constexpr db::statement select_reachable_bots{"telegram.select_reachable_bots",
     "select bot from telegram.chats where bot = any($1::text[]) and chat_id = $2 and unreachable_at is null"};
 
+// In this table, is_urgent means that the notification overrides the recipient's preferences.
 constexpr db::statement insert_notification{"telegram.insert_notification", R"(
     insert into telegram.notifications (notification_id, user_id, channel, bot, is_urgent, until)
     values ($1, $2, case when $3 = '' then 'email' else 'telegram' end, nullif($3, ''), $4, $5)
@@ -180,16 +182,17 @@ const db::due_condition notification_awaits_outcome{std::chrono::seconds(2),
 
 void record_unlock(db::transaction& tx, const new_unlock& unlock)
 {
-    wake_subscriber(tx, unlock.user_id, /*is_urgent=*/!unlock.is_backfill && !unlock.is_bulk,
+    wake_subscriber(tx, unlock.user_id,
+        /*is_claimed_first=*/!unlock.is_backfill && !unlock.may_be_cohort_wide,
         unlock.is_backfill ? summary_delay : batch_delay);
     tx.exec(upsert_unlock, unlock.user_id, unlock.course_id, unlock.lesson_id, unlock.is_backfill,
         unlock.confirmed_at);
 }
 
 void wake_subscriber(
-    db::transaction& tx, const base::uuid& user_id, bool is_urgent, std::chrono::milliseconds pause)
+    db::transaction& tx, const base::uuid& user_id, bool is_claimed_first, std::chrono::milliseconds pause)
 {
-    tx.exec(upsert_subscriber, user_id, is_urgent, pause.count());
+    tx.exec(upsert_subscriber, user_id, is_claimed_first, pause.count());
     tx.wake_after_commit(unlocks_topic);
 }
 
@@ -246,7 +249,7 @@ void drop_unlock(
 
 void schedule_subscriber(db::transaction& tx, const base::uuid& user_id, const subscriber_schedule& schedule)
 {
-    tx.exec(update_subscriber, user_id, schedule.due_at, schedule.is_urgent, schedule.was_notified);
+    tx.exec(update_subscriber, user_id, schedule.due_at, schedule.is_claimed_first, schedule.was_notified);
 }
 
 std::vector<std::string> bots_reaching_user(
@@ -271,7 +274,7 @@ bool save_notification(db::transaction& tx, const new_notification& notification
         lessons.push_back(o.lesson_id);
     }
     if (tx.exec(insert_notification, notification.id, notification.user_id, notification.bot,
-              notification.is_urgent, notification.until)
+              notification.overrides_preferences, notification.until)
             .affected_rows() == 0)
         return false;
     if (!notification.unlocks.empty())

@@ -35,13 +35,14 @@ struct new_unlock
     std::int64_t lesson_id = 0;
     bool is_backfill = false;
     base::time_point confirmed_at{};
-    bool is_bulk = false; // not caused by a pass or by staff, so a whole cohort may get it
+    bool may_be_cohort_wide =
+        false; // caused by neither a pass nor staff, so its student is not claimed first
 };
 // Idempotent: a repeat is the same unlock, and only makes its subscriber due again.
 void record_unlock(db::transaction& tx, const new_unlock& unlock);
 // Makes the person due for notification, after `pause` at the latest.
 void wake_subscriber(
-    db::transaction& tx, const base::uuid& user_id, bool is_urgent, std::chrono::milliseconds pause);
+    db::transaction& tx, const base::uuid& user_id, bool is_claimed_first, std::chrono::milliseconds pause);
 
 // ---- Subscribers ----
 
@@ -64,7 +65,8 @@ struct subscriber
     bool has_muted(const std::string& topic) const { return std::ranges::count(muted_topics, topic) > 0; }
 };
 
-// The most urgent due subscriber, locked until the transaction ends; nullopt if none is due.
+// Locks one due subscriber until the transaction ends; nullopt if none is due. Those scheduled with `is_claimed_first`
+// go first, and then whoever has been due longest.
 std::optional<subscriber> claim_due_subscriber(db::transaction& tx);
 // A person's notification settings, whether or not they are due; `has_account` says whether the account exists.
 subscriber load_subscriber(db::transaction& tx, const base::uuid& user_id);
@@ -77,7 +79,7 @@ void drop_unlock(
 struct subscriber_schedule
 {
     std::optional<base::time_point> due_at{}; // nullopt: nothing is waiting
-    bool is_urgent = false;                   // urgent subscribers are claimed first
+    bool is_claimed_first = false;            // goes before the other subscribers who are due
     bool was_notified = false;                // this transaction announces unlocks, which starts the cooldown
 };
 void schedule_subscriber(db::transaction& tx, const base::uuid& user_id, const subscriber_schedule& schedule);
@@ -97,9 +99,9 @@ struct new_notification
     std::string text;
     std::string language{};
     std::vector<lesson_unlock> unlocks{};
-    bool is_urgent = false;                  // sent at any hour, and even to people who want no emails
+    bool overrides_preferences = false;      // sent during quiet hours, and even to people who want no emails
     std::optional<base::time_point> until{}; // not sent after this time
-    bool is_bulk = false;                    // a whole cohort gets it, so other notifications go first
+    bool has_broadcast_priority = false;     // other notifications go before it in the send queue
 
     bool is_email() const { return bot.empty(); }
 };

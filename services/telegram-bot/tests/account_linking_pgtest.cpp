@@ -35,7 +35,7 @@ struct chat_fixture : testkit::database
     texts::catalogue texts;
     std::optional<gateway_client> gateway;
     std::optional<bot_context> ctx;
-    telegram_bot::bot our{"main", 7, "course_bot", {}};
+    telegram_bot::bot our_bot{"main", 7, "course_bot", {}};
     std::int64_t updates = 0;
 
     chat_fixture()
@@ -43,7 +43,7 @@ struct chat_fixture : testkit::database
         testkit::run(loop, [&]() -> async::task<void> { co_await server.start(); });
         gateway_settings s{"http://127.0.0.1:" + std::to_string(server.port()), base::secret("token-of-bot")};
         gateway.emplace(web, std::move(s));
-        ctx.emplace(bot_context{db, *gateway, texts, "https://watch.example.org", {our}});
+        ctx.emplace(bot_context{db, *gateway, texts, "https://watch.example.org", {our_bot}});
     }
     ~chat_fixture()
     {
@@ -71,7 +71,7 @@ struct chat_fixture : testkit::database
 
     update_context make_update(const std::string& language = "en")
     {
-        update_context out{our, {}, {}, {}, texts::localizer(texts, {language, "UTC"}), ""};
+        update_context out{our_bot, {}, {}, {}, texts::localizer(texts, {language, "UTC"}), ""};
         out.update.id = ++updates;
         out.update.kind = update_kind::message;
         out.update.chat_id = out.update.from.id = 42;
@@ -94,11 +94,11 @@ struct chat_fixture : testkit::database
     {
         const auto out = testkit::run(loop, [&]() -> async::task<response> { return handler(*ctx, update); });
         REQUIRE(out.replies.size() == 1);
-        asks = !out.writes.empty();
+        has_changed_prompt = !out.writes.empty();
         return out.replies[0].content;
     }
 
-    bool asks = false; // the last response started or cleared a prompt
+    bool has_changed_prompt = false; // the last response started or cleared a prompt
 };
 
 bool mentions(const std::string& text, const std::string& part)
@@ -133,8 +133,8 @@ using list = std::vector<std::string>;
 TEST_CASE("an unlinked user is offered the available linking methods")
 {
     chat_fixture fixture;
-    fixture.responses["/v1/telegram-links/pages"] =
-        link_options_response("https://watch.example.org/x?token=1", true, true);
+    fixture.responses["/v1/telegram-links/pages"] = link_options_response(
+        "https://watch.example.org/x?token=1", /*can_link_by_email=*/true, /*can_link_by_phone=*/true);
     const auto update = fixture.make_update();
     CHECK(button_values(fixture.run_handler(show_link_options, update)) ==
           list{"https://watch.example.org/x?token=1", "link_email", "link_phone", "courses"});
@@ -145,7 +145,8 @@ TEST_CASE("an unlinked user is offered the available linking methods")
     const auto body = nlohmann::json::parse(fixture.requests[0].body);
     CHECK(body == nlohmann::json{{"telegram_id", 42}, {"bot", "course_bot"}});
 
-    fixture.responses["/v1/telegram-links/pages"] = link_options_response(nullptr, false, false);
+    fixture.responses["/v1/telegram-links/pages"] =
+        link_options_response(nullptr, /*can_link_by_email=*/false, /*can_link_by_phone=*/false);
     const auto alone = fixture.run_handler(show_link_options, fixture.make_update());
     CHECK(button_values(alone) == list{"courses"});
     CHECK(mentions(alone.html, "Ask the course author for an invite link"));
@@ -172,7 +173,7 @@ TEST_CASE("the bot asks for an email address and then its verification code, in 
     button_update.update.kind = update_kind::button_pressed;
     button_update.update.data = "link_email";
     fixture.run_handler(show_link_options, button_update);
-    CHECK(fixture.asks);
+    CHECK(fixture.has_changed_prompt);
 
     CHECK(mentions(fixture.run_handler(handle_linking_input, fixture.text_update("anna", "link.email")).html,
         "The email address must contain an @"));

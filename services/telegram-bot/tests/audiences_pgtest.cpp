@@ -113,7 +113,7 @@ TEST_CASE("filters combine, and an offer is emailed only with this seller's cons
     webinar_fixture fixture;
     fixture.run_scenario([&]() -> async::task<void> {
         fixture.ctx->has_mail = true;
-        // By email, and unreachable.
+        // Returns how many are reached by email, and how many are unreachable.
         const auto count_recipients = [&](std::string terms,
                                           bool is_offer) -> async::task<std::pair<int, int>> {
             co_return co_await fixture.pool.snapshot([&](db::transaction& tx) {
@@ -129,14 +129,14 @@ TEST_CASE("filters combine, and an offer is emailed only with this seller's cons
             {"buyers:00000000-0000-4000-8000-000000000005", 1}};
         for (const auto& entry : sizes) {
             INFO(entry.first);
-            const auto counts = co_await count_recipients(entry.first, false);
+            const auto counts = co_await count_recipients(entry.first, /*is_offer=*/false);
             CHECK(counts == std::pair(entry.second, 0));
         }
-        auto offer = co_await count_recipients(did_not_buy, true);
+        auto offer = co_await count_recipients(did_not_buy, /*is_offer=*/true);
         CHECK(offer == std::pair(1, 2));
         fixture.sql(
             "update accounts.users set marketing_consent_changed_at = now() where email = '2003@example.org'");
-        offer = co_await count_recipients(did_not_buy, true);
+        offer = co_await count_recipients(did_not_buy, /*is_offer=*/true);
         CHECK(offer == std::pair(0, 3));
     });
     CHECK(fixture.query_number(R"(
@@ -156,6 +156,7 @@ TEST_CASE(
     const auto curator = fixture.add_member({right::students});
     fixture.run_scenario([&]() -> async::task<void> {
         const auto sent = co_await fixture.schedule(fixture.owner);
+        // Two marks for each of the three filters below: "m" may message that audience, "x" may export it, "-" may not.
         std::vector<std::pair<site::visitor, std::string>> expected{{fixture.owner, "mx mx mx"},
             {rival, "-- -- --"}, {curator, "m- -- --"}, {fixture.add_member({right::sales}), "-- -- --"},
             {fixture.add_member({right::students, right::sales}), "m- m- m-"},

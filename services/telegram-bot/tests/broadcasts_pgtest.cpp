@@ -1,4 +1,5 @@
-// Broadcasts to students. The test simulates the sender by setting the outcome of queued messages.
+// Broadcasts to students. The test simulates the sender by setting the outcome of queued messages. In
+// telegram.messages, priority 0 is a reply and 2 a broadcast.
 #include "staff_fixture.hpp"
 
 #include "handlers/broadcasts/broadcast_actions.hpp"
@@ -53,18 +54,18 @@ TEST_CASE("an author previews a broadcast, and each student gets it once")
     update accounts.users set time_zone = 'UTC', quiet_from = (now() at time zone 'UTC' - interval '2 hours')::time,
       quiet_to = (now() at time zone 'UTC' + interval '2 hours')::time where telegram_id = 1004)");
     fixture.run_scenario([&]() -> async::task<void> {
-        const auto ask = co_await draft_broadcast_to_all(fixture, "A <b>new</b> lesson & more");
-        REQUIRE(ask.replies.size() == 2);
+        const auto confirmation = co_await draft_broadcast_to_all(fixture, "A <b>new</b> lesson & more");
+        REQUIRE(confirmation.replies.size() == 2);
         const std::string expected_text =
             "<b>Python &lt;3</b>\n\nA &lt;b&gt;new&lt;/b&gt; lesson &amp; more\n\nReply to: author11@example.org";
-        CHECK(ask.replies[0].content.html == expected_text);
-        CHECK(ask.replies[1].content.html.find("200 students: 196 via Telegram, 4 unreachable") !=
+        CHECK(confirmation.replies[0].content.html == expected_text);
+        CHECK(confirmation.replies[1].content.html.find("200 students: 196 via Telegram, 4 unreachable") !=
               std::string::npos);
         CHECK(fixture.query_number("select count(*) from telegram.messages") == 0);
 
         broadcaster worker(fixture.loop.get_executor(), *fixture.ctx);
         co_await worker.start();
-        const auto send = staff_fixture::button_data(ask, "Send");
+        const auto send = staff_fixture::button_data(confirmation, "Send");
         co_await fixture.press_button(author, send);
         co_await fixture.press_button(author, send); // a second press sends nothing
         CHECK(fixture.query_value("select string_agg(body::json->'data'->>'action', ',') from telegram.outbox"
@@ -121,11 +122,11 @@ TEST_CASE("another instance resumes an interrupted broadcast without duplicates"
     fixture.add_staff(author, "author", 5);
     fixture.add_students(1000, 1500);
     fixture.run_scenario([&]() -> async::task<void> {
-        const auto ask = co_await draft_broadcast_to_all(fixture, "Hello");
+        const auto confirmation = co_await draft_broadcast_to_all(fixture, "Hello");
         {
             broadcaster first(fixture.loop.get_executor(), *fixture.ctx);
             co_await first.start();
-            co_await fixture.press_button(author, staff_fixture::button_data(ask, "Send"));
+            co_await fixture.press_button(author, staff_fixture::button_data(confirmation, "Send"));
             const bool half = co_await testkit::eventually_async(30s, [&] {
                 simulate_sending(fixture, 40);
                 return fixture.query_number("select sent_count from telegram.broadcasts") > 200;
@@ -157,11 +158,11 @@ TEST_CASE("a broadcast that is stopped sends nothing more")
     fixture.add_staff(author, "author", 5);
     fixture.add_students(1000, 2000);
     fixture.run_scenario([&]() -> async::task<void> {
-        const auto ask = co_await draft_broadcast_to_all(fixture, "Oops");
+        const auto confirmation = co_await draft_broadcast_to_all(fixture, "Oops");
         broadcaster worker(fixture.loop.get_executor(), *fixture.ctx);
         co_await worker.start();
         const auto in_progress =
-            co_await fixture.press_button(author, staff_fixture::button_data(ask, "Send"));
+            co_await fixture.press_button(author, staff_fixture::button_data(confirmation, "Send"));
         const bool some = co_await testkit::eventually_async(10s, [&] {
             return fixture.query_number("select count(*) from telegram.messages where priority = 2") > 20;
         });
@@ -197,12 +198,12 @@ TEST_CASE("a broadcast can be stopped while its recipients are being chosen")
     fixture.add_staff(author, "author", 5);
     fixture.add_students(1000, 1010);
     fixture.run_scenario([&]() -> async::task<void> {
-        const auto ask = co_await draft_broadcast_to_all(fixture, "Oops");
+        const auto confirmation = co_await draft_broadcast_to_all(fixture, "Oops");
         fixture.sql("select pg_advisory_lock(hashtextextended('telegram.resolve_recipients', 0))");
         broadcaster worker(fixture.loop.get_executor(), *fixture.ctx);
         co_await worker.start();
         const auto in_progress =
-            co_await fixture.press_button(author, staff_fixture::button_data(ask, "Send"));
+            co_await fixture.press_button(author, staff_fixture::button_data(confirmation, "Send"));
         const auto is_choosing = [&] {
             return fixture.query_number(
                        "select count(*) from pg_stat_activity"
@@ -235,9 +236,10 @@ TEST_CASE("only a course's author and admins write to its students")
             CHECK(rejection.writes.empty());
         }
         // The author loses the role before pressing "send".
-        const auto ask = co_await draft_broadcast_to_all(fixture, "Hello");
+        const auto confirmation = co_await draft_broadcast_to_all(fixture, "Hello");
         fixture.sql("update accounts.user_roles set course_id = 6 where course_id = 5");
-        const auto rejection = co_await fixture.press_button(author, staff_fixture::button_data(ask, "Send"));
+        const auto rejection =
+            co_await fixture.press_button(author, staff_fixture::button_data(confirmation, "Send"));
         CHECK(rejection.writes.empty());
         CHECK(count_in_state(fixture, "draft") == 1);
     });
@@ -255,8 +257,8 @@ TEST_CASE("a photo is not broadcast: the author is asked for text, and the promp
         photo.kind = update_kind::message;
         const auto rejection = co_await fixture.handle_update(author, std::move(photo));
         CHECK(staff_fixture::text_of(rejection) == "I can only read text. Please send a text message.\n");
-        const auto ask = co_await fixture.send_text(author, "Hello");
-        CHECK(staff_fixture::text_of(ask).find("10 students: 10 via Telegram") != std::string::npos);
+        const auto confirmation = co_await fixture.send_text(author, "Hello");
+        CHECK(staff_fixture::text_of(confirmation).find("10 students: 10 via Telegram") != std::string::npos);
     });
 }
 
@@ -282,12 +284,12 @@ TEST_CASE("a broadcast can be for those who have not passed a lesson, or were no
         const auto lessons = co_await fixture.press_button(
             author, staff_fixture::button_data(audience_prompt, "Have not passed"));
         co_await fixture.press_button(author, staff_fixture::button_data(lessons, "Loops & more"));
-        const auto ask = co_await fixture.send_text(author, "You can do it");
-        CHECK(
-            staff_fixture::text_of(ask).find("Have not passed “Loops &amp; more” yet") != std::string::npos);
-        CHECK(staff_fixture::text_of(ask).find("7 students: 7 via Telegram") != std::string::npos);
+        const auto confirmation = co_await fixture.send_text(author, "You can do it");
+        CHECK(staff_fixture::text_of(confirmation).find("Have not passed “Loops &amp; more” yet") !=
+              std::string::npos);
+        CHECK(staff_fixture::text_of(confirmation).find("7 students: 7 via Telegram") != std::string::npos);
         // Telegram's apps cut what is too long: neither the beginning nor the rest is taken for the message.
-        co_await fixture.press_button(author, staff_fixture::button_data(ask, "Rewrite message"));
+        co_await fixture.press_button(author, staff_fixture::button_data(confirmation, "Rewrite message"));
         const auto beginning = co_await fixture.send_text(author, std::string(3001, 'x'));
         CHECK(staff_fixture::text_of(beginning).find("too long. The limit is 3,000 characters") !=
               std::string::npos);
@@ -323,7 +325,7 @@ TEST_CASE(
       '{main}', true))");
     };
     CHECK(routes() == "1000 main, 1001 email limited");
-    // Before the owner's proof, the author could have watched.
+    // A view from before the account was verified does not count: the author could have made it.
     fixture.sql(
         "insert into accounts.lesson_views (course_id, lesson_id, user_id, last_at) select 5, 501, id, '2020-01-01' from accounts.users");
     CHECK(routes() == "1000 main, 1001 email limited");
@@ -342,10 +344,10 @@ TEST_CASE("a broadcast leaves out the students who have blocked its course or it
     insert into accounts.blocked_senders select s.id, 'user/' || a.id from accounts.users s, accounts.users a
       where s.telegram_id = 1003 and a.telegram_id = 11)");
     fixture.run_scenario([&]() -> async::task<void> {
-        const auto ask = co_await draft_broadcast_to_all(fixture, "News");
+        const auto confirmation = co_await draft_broadcast_to_all(fixture, "News");
         broadcaster worker(fixture.loop.get_executor(), *fixture.ctx);
         co_await worker.start();
-        const auto send = staff_fixture::button_data(ask, "Send");
+        const auto send = staff_fixture::button_data(confirmation, "Send");
         co_await fixture.press_button(author, send);
         auto is_done = [&] {
             simulate_sending(fixture, 50);
@@ -416,19 +418,20 @@ TEST_CASE("the default message reaches each stuck student by bot or email, in th
         const auto audience_prompt = co_await fixture.press_button(author, "cast_new_5");
         const auto reply = co_await fixture.press_button(
             author, staff_fixture::button_data(audience_prompt, "Stuck for a week: 10"));
-        const auto ask =
+        const auto confirmation =
             co_await fixture.press_button(author, staff_fixture::button_data(reply, "message template"));
-        CHECK_THAT(staff_fixture::text_of(ask),
+        CHECK_THAT(staff_fixture::text_of(confirmation),
             Catch::Contains("10 students: 5 via Telegram, 4 by email, 1 unreachable"));
-        for (const auto& screen : {staff_fixture::text_of(audience_prompt), staff_fixture::text_of(ask)})
+        for (const auto& screen :
+            {staff_fixture::text_of(audience_prompt), staff_fixture::text_of(confirmation)})
             CHECK_THAT(
                 screen, Catch::Contains("2 students on Stepik have no account here yet, and are left out."));
-        const auto offer =
-            co_await fixture.press_button(author, staff_fixture::button_data(ask, "marketing message"));
+        const auto offer = co_await fixture.press_button(
+            author, staff_fixture::button_data(confirmation, "marketing message"));
         CHECK_THAT(
             staff_fixture::text_of(offer), Catch::Contains("5 via Telegram, 1 by email, 4 unreachable"));
         co_await fixture.press_button(author, staff_fixture::button_data(offer, "marketing message"));
-        co_await fixture.press_button(author, staff_fixture::button_data(ask, "Send"));
+        co_await fixture.press_button(author, staff_fixture::button_data(confirmation, "Send"));
 
         // 1002 turns out to have blocked the bot.
         broadcaster first(fixture.loop.get_executor(), *fixture.ctx);

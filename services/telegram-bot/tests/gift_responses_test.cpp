@@ -30,12 +30,12 @@ TEST_CASE(
         {400, "STARS_FORM_AMOUNT_MISMATCH", kind::refused, "price_changed"},
         {400, "MESSAGE_TOO_LONG", kind::refused, "text_refused"},
         {400, "NEW", kind::refused, "refused_by_telegram"}};
-    for (const auto& [status, text, is, reason] : responses) {
+    for (const auto& [status, text, expected_kind, reason] : responses) {
         telegram_response api_result;
         api_result.status = status;
         api_result.description = text;
         CAPTURE(status, text);
-        CHECK(parse_gift_outcome(api_result).status == is);
+        CHECK(parse_gift_outcome(api_result).status == expected_kind);
         CHECK(parse_gift_outcome(api_result).reason_name() == reason);
     }
     CHECK(parse_gift_outcome(base::fail(http::errc::not_sent, "")).status == kind::later);
@@ -51,11 +51,13 @@ TEST_CASE("hostile names and files of stickers are rejected", "[gifts]")
              "файл"s, std::string(201, 'a')})
         CHECK_FALSE(is_plain_file_path(path));
 
-    const auto with = [](const std::string& extra_fields) {
+    const auto animation_with = [](const std::string& extra_fields) {
         return R"({"tgs":1,"layers":[],)" + extra_fields + "}";
     };
-    const auto of_size = [&](std::size_t n) { return with(R"("nm":")" + std::string(n - 29, 'a') + '"'); };
-    const auto good = http::gzip(with(R"("assets":[{"id":"a","layers":[]}])"));
+    const auto of_size = [&](std::size_t n) {
+        return animation_with(R"("nm":")" + std::string(n - 29, 'a') + '"');
+    };
+    const auto good = http::gzip(animation_with(R"("assets":[{"id":"a","layers":[]}])"));
     CHECK(validate_animation(good).value().content_type == "application/json");
     CHECK(validate_animation(http::gzip(of_size(max_animation_bytes))).value().content.size() ==
           max_animation_bytes);
@@ -67,11 +69,13 @@ TEST_CASE("hostile names and files of stickers are rejected", "[gifts]")
     for (const auto part = http::gzip(std::string(1'000'000, ' ')); bomb.size() < 60'000;)
         bomb += part;
     std::vector<std::string> hostile{"", of_size(100), good + "tail", good + bomb, http::gzip(good)};
-    for (const auto& text :
-        {of_size(max_animation_bytes + 1), with(R"("nm":")" + noise + '"'), ""s, "[1]"s, "{}"s,
-            R"({"tgs":"1"})"s, "<script>alert(1)</script>"s, with("\"nm\":\"\xFF\""), with(R"("a":1e999)"),
-            with(R"("a":)" + std::string(400'000, '[') + std::string(400'000, ']')), with(R"("assets":7)"),
-            with(R"("assets":[{"u":"https://b.example/","p":"a.png"}])"), with(R"("fonts":{"list":[]})")})
+    for (const auto& text : {of_size(max_animation_bytes + 1), animation_with(R"("nm":")" + noise + '"'), ""s,
+             "[1]"s, "{}"s, R"({"tgs":"1"})"s, "<script>alert(1)</script>"s,
+             animation_with("\"nm\":\"\xFF\""), animation_with(R"("a":1e999)"),
+             animation_with(R"("a":)" + std::string(400'000, '[') + std::string(400'000, ']')),
+             animation_with(R"("assets":7)"),
+             animation_with(R"("assets":[{"u":"https://b.example/","p":"a.png"}])"),
+             animation_with(R"("fonts":{"list":[]})")})
         hostile.push_back(http::gzip(text));
     for (std::size_t n = 1; n < good.size(); ++n)
         hostile.push_back(good.substr(0, n));

@@ -53,7 +53,7 @@ struct gift_fixture : sandbox_fixture
         return {
             base::new_uuid(), "main", base::parse_uuid(user).value(), std::nullopt, gift, 15, "Well done"};
     }
-    // Both instances receive the event at once. Returns the call's state and reason.
+    // Both instances receive the event at once. Returns "<state> <reason>" of the call, such as "refused gone".
     std::string send_gift(const events::gift_requested& event)
     {
         using namespace boost::asio::experimental::awaitable_operators;
@@ -184,7 +184,7 @@ TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the lis
               "select count(*) from telegram.gift_calls where chat_id = 7000000002 or message <> ''") == 0);
 }
 
-TEST_CASE("lists, stickers and the reasons why a gift is rejected", "[gifts][with-rewards]")
+TEST_CASE("gift lists and stickers are stored, and each refused gift has its reason", "[gifts][with-rewards]")
 {
     gift_fixture fixture;
     fixture.add_to_catalog(

@@ -46,7 +46,7 @@ TEST_CASE("claim_member_steps chooses a member's next step and stores the intent
     const std::string claim = "select step from telegram.claim_member_steps('{main}', 10)";
     const std::string entitled =
         "insert into accounts.user_roles (user_id, role) select id, 'admin' from accounts.users;";
-    const auto asks = update_member_sql(
+    const auto requests_to_join = update_member_sql(
         "status = 'left', is_managed = false, requested_at = now(), joined_by_invite_link = true");
     const auto refunded =
         update_member_sql("access_loss_cause = 'refunded', is_confirmed_loss = true, checked_at = now()");
@@ -55,28 +55,29 @@ TEST_CASE("claim_member_steps chooses a member's next step and stores the intent
 
     testkit::check_sql_cases(channel, "telegram-bot",
         "select concat_ws('+', case when is_managed then 'managed' else 'unmanaged' end,"
-        " case when status_stale_since is not null then 'doubted' end, case when is_being_removed then 'leaving' end)"
+        " case when status_stale_since is not null then 'stale' end, case when is_being_removed then 'leaving' end)"
         " from telegram.channel_members where telegram_id = 7",
         {
             {"nothing to do", "", claim, "", "(managed)"},
-            {"a join request with a right", asks + entitled, claim, "(approveChatJoinRequest)",
-                "(managed+doubted)"},
+            {"a join request with a right", requests_to_join + entitled, claim, "(approveChatJoinRequest)",
+                "(managed+stale)"},
             {"a join request of a person whose other Telegram account is banned",
-                asks + entitled +
+                requests_to_join + entitled +
                     "insert into telegram.channel_members (channel_id, telegram_id, status, user_id)"
                     " select channel_id, 8, 'banned', id from telegram.channels, accounts.users",
                 claim, "", "(unmanaged)"},
-            {"a join request without a right", asks, claim, "(notify_waiting)", "(unmanaged)"},
-            {"a stale right", asks + update_member_sql("has_access = true"), claim, "(notify_waiting)",
+            {"a join request without a right", requests_to_join, claim, "(notify_waiting)", "(unmanaged)"},
+            {"a stale right", requests_to_join + update_member_sql("has_access = true"), claim,
+                "(notify_waiting)", "(unmanaged)"},
+            {"one notification for a request", requests_to_join + claim, claim, "", "(unmanaged)"},
+            {"a request by the author's own link",
+                requests_to_join + update_member_sql("joined_by_invite_link = false"), claim, "",
                 "(unmanaged)"},
-            {"one notification for a request", asks + claim, claim, "", "(unmanaged)"},
-            {"a request by the author's own link", asks + update_member_sql("joined_by_invite_link = false"),
-                claim, "", "(unmanaged)"},
-            {"a refund", refunded, claim, "(banChatMember)", "(managed+doubted+leaving)"},
-            {"a step is claimed once", refunded + claim, claim, "", "(managed+doubted+leaving)"},
+            {"a refund", refunded, claim, "(banChatMember)", "(managed+stale+leaving)"},
+            {"a step is claimed once", refunded + claim, claim, "", "(managed+stale+leaving)"},
             {"an expired claim is checked first",
                 refunded + claim + ";" + update_member_sql("due_at = now()"), claim, "(getChatMember)",
-                "(managed+doubted+leaving)"},
+                "(managed+stale+leaving)"},
             {"a ban needs a recent check",
                 refunded + update_member_sql("checked_at = now() - interval '5 s'"), claim, "(getChatMember)",
                 "(managed)"},
@@ -92,13 +93,13 @@ TEST_CASE("claim_member_steps chooses a member's next step and stores the intent
                 refunded + "insert into telegram.membership_rate_limits values ('main', 'infinity')", claim,
                 "", "(managed)"},
             {"an unexplained loss that lasts", unexplained, claim, "(banChatMember)",
-                "(managed+doubted+leaving)"},
+                "(managed+stale+leaving)"},
             {"a recent unexplained loss",
                 unexplained + update_member_sql("lost_at = now() - interval '20 s'"), claim, "", "(managed)"},
             {"a loss that awaits the author", unexplained + update_member_sql("is_held = true"), claim, "",
                 "(managed)"},
             {"the bot lifts its ban", update_member_sql("status = 'ejected', is_being_removed = true"), claim,
-                "(unbanChatMember)", "(managed+doubted+leaving)"},
+                "(unbanChatMember)", "(managed+stale+leaving)"},
             {"the notification comes last", update_member_sql("status = 'left', is_being_removed = true"),
                 claim, "(notify_removed)", "(managed)"},
             {"an erased account is forgotten",
@@ -136,34 +137,34 @@ TEST_CASE("end_member_call stores Telegram's response", "[members]")
     };
 
     testkit::check_sql_cases(channel, "telegram-bot",
-        "select concat_ws('+', status, case when status_stale_since is not null then 'doubted' end,"
-        " case when requested_at is not null then 'asking' end) from telegram.channel_members",
+        "select concat_ws('+', status, case when status_stale_since is not null then 'stale' end,"
+        " case when requested_at is not null then 'requested' end) from telegram.channel_members",
         {
             {"an approval", claimed, approved, "()", "(inside)"},
-            {"a ban", claimed, end_call_sql("banChatMember", "'true'"), "()", "(ejected+asking)"},
-            {"a lifted ban", claimed, end_call_sql("unbanChatMember", "'true'"), "()", "(left+asking)"},
+            {"a ban", claimed, end_call_sql("banChatMember", "'true'"), "()", "(ejected+requested)"},
+            {"a lifted ban", claimed, end_call_sql("unbanChatMember", "'true'"), "()", "(left+requested)"},
             {"a member", claimed, found(R"({"status": "member"})"), "()", "(inside)"},
             {"a restricted member", claimed, found(R"({"status": "restricted", "is_member": true})"), "()",
                 "(inside)"},
             {"an administrator", claimed, found(R"({"status": "administrator"})"), "()", "(manager)"},
             {"the bot's own ban", claimed, found(R"({"status": "kicked", "until_date": 1000})"), "()",
-                "(ejected+asking)"},
+                "(ejected+requested)"},
             {"the author's ban", claimed, found(R"({"status": "kicked", "until_date": 0})"), "()",
                 "(banned)"},
             {"an unknown user", claimed, end_call_sql("getChatMember", "null", "'user not found'"), "()",
-                "(left+asking)"},
+                "(left+requested)"},
             {"a withdrawn request", claimed,
                 end_call_sql("approveChatJoinRequest", "null", "'HIDE_REQUESTER_MISSING'"), "()",
-                "(unknown+doubted)"},
-            {"no response", claimed, timed_out, "()", "(unknown+doubted+asking)"},
+                "(unknown+stale)"},
+            {"no response", claimed, timed_out, "()", "(unknown+stale+requested)"},
             {"a response to an older claim",
                 claimed + update_member_sql("claimed_at = now() + interval '1 s'"), approved, "()",
-                "(unknown+doubted+asking)"},
+                "(unknown+stale+requested)"},
             {"updates during the call are kept",
                 claimed +
                     update_member_sql(
                         "requested_at = now() + interval '1 s', status_stale_since = now() + interval '1 s'"),
-                approved, "()", "(inside+doubted+asking)"},
+                approved, "()", "(inside+stale+requested)"},
         });
     const auto failing = claimed + update_member_sql("attempt_count = 20");
     testkit::check_sql_cases(channel, "telegram-bot",

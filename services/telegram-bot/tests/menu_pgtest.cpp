@@ -18,7 +18,7 @@ std::vector<std::string> numbered_titles(const std::string& name, int count)
     return out;
 }
 
-// A video that is seconds away would be the next step.
+// Confirms the pending grants, because the menu would show a video that is unlocking as the next step.
 void finish_unlocking(student_fixture& fixture)
 {
     fixture.sql(
@@ -206,7 +206,7 @@ TEST_CASE("any lesson is three taps from the beginning, in one message", "[teleg
     std::set<std::int64_t> found;
     std::set<std::string> pressed;
     std::vector<std::string> next;
-    const auto query = [&](const response& reply) {
+    const auto collect_buttons = [&](const response& reply) {
         for (const auto& row : reply.replies.front().content.rows)
             for (const auto& button : row) {
                 if (button.action != button::kind::callback)
@@ -219,10 +219,10 @@ TEST_CASE("any lesson is three taps from the beginning, in one message", "[teleg
                     next.push_back(button.value);
             }
     };
-    query(fixture.run_command(handle_start));
+    collect_buttons(fixture.run_command(handle_start));
     for (int tap = 1; tap <= 2; ++tap)
         for (const auto& data : std::exchange(next, {}))
-            query(fixture.press_button(data));
+            collect_buttons(fixture.press_button(data));
     CHECK(found.size() == 117); // the third tap opens one of them
     CHECK_THAT(render_as_text(fixture.press_button("sec_6_60_4")),
         Contains("[1](sec_6_60_1)[2](sec_6_60_2)[3](sec_6_60_3)[· 4 ·](sec_6_60_4)"));
@@ -230,7 +230,7 @@ TEST_CASE("any lesson is three taps from the beginning, in one message", "[teleg
     CHECK_THAT(render_as_text(fixture.press_button("back_6_2")), Contains("(sec_6_73_1)"));
 }
 
-TEST_CASE("a button from last year works, or says why not and where to go on", "[telegram]")
+TEST_CASE("a button of an outdated menu still works, or says why not and where to go on", "[telegram]")
 {
     student_fixture fixture;
     fixture.add_course(7, "Closed");

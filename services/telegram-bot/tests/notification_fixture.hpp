@@ -126,12 +126,14 @@ public:
     void notify_due_students()
     {
         run_on_loop([&]() -> async::task<void> {
-            std::optional<base::uuid> user_id;
             bool has_more = true;
             while (has_more) {
-                has_more = (co_await pool.transact([&](db::transaction& tx) {
-                    return notify_next_student(tx, ctx, has_mail, user_id);
-                })).has_value();
+                has_more = co_await pool.transact([&](db::transaction& tx) {
+                    const auto recipient = claim_due_subscriber(tx);
+                    if (recipient)
+                        notify_student(tx, ctx, *recipient, has_mail);
+                    return recipient.has_value();
+                });
             }
         });
     }

@@ -26,7 +26,7 @@ lesson_unlock make_backfill_unlock(std::int64_t lesson, base::duration since_noo
     return out;
 }
 
-// "501 502": notified now; "later 60": checked again so many seconds after noon.
+// "501 502": announced now; "not 503": dropped; "later 60": checked again so many seconds after noon.
 std::string describe_plan(const std::vector<lesson_unlock>& waiting, base::duration since_noon,
     std::optional<base::duration> notified_since_noon = {})
 {

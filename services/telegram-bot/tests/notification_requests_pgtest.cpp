@@ -539,7 +539,7 @@ TEST_CASE("a notification with a course obeys blocks, limits and quiet hours by 
         return fixture.count_messages() > before;
     };
     CHECK(arrives(events::sender::school()));
-    CHECK(arrives(events::sender::course_update(5, false)));
+    CHECK(arrives(events::sender::course_update(5, /*has_asked=*/false)));
     CHECK(fixture.count_rows("telegram.messages where body like '%block-sender?token=%'") == 2);
 
     SECTION("the author is blocked")
@@ -563,8 +563,8 @@ TEST_CASE("a notification with a course obeys blocks, limits and quiet hours by 
     }
     CHECK_FALSE(arrives(events::sender::school()));
     CHECK_FALSE(arrives(events::sender::course(5)));
-    CHECK_FALSE(arrives(events::sender::course_update(5, false)));
-    CHECK(arrives(events::sender::course_update(5, true)));
+    CHECK_FALSE(arrives(events::sender::course_update(5, /*has_asked=*/false)));
+    CHECK(arrives(events::sender::course_update(5, /*has_asked=*/true)));
     CHECK(arrives(events::sender::reply()));
     fixture.sql(
         "insert into accounts.user_roles (user_id, role, course_id) values ('" + anna + "', 'author', 5)");
@@ -626,8 +626,9 @@ TEST_CASE("a guest hears of a cancellation although the sender has reached the d
         "insert into telegram.unsolicited_notifications (user_id, deduplication_key, course_id, senders, is_offer, is_counted)"
         " select gen_random_uuid(), 'f', 5, '{user/" +
         author + "}', true, true from generate_series(1, 50)");
-    CHECK(count_delivered(events::sender::course_update(5, false), "/moved") == updates);
-    CHECK(count_delivered(events::sender::course_update(5, false), "/cancelled") == cancellations);
+    CHECK(count_delivered(events::sender::course_update(5, /*has_asked=*/false), "/moved") == updates);
+    CHECK(count_delivered(events::sender::course_update(5, /*has_asked=*/false), "/cancelled") ==
+          cancellations);
 }
 
 TEST_CASE("the email of an invitation has the link that blocks its sender", "[with-all]")

@@ -97,7 +97,7 @@ TEST_CASE("course completion is announced once to a student whose videos were al
         fixture.add_grant(fixture.anna, lesson);
 
     CHECK(passes(501, 508) == 0);
-    CHECK(passes(509, 509, true) == 0);
+    CHECK(passes(509, 509, /*is_old=*/true) == 0);
     CHECK(passes(509, 509) == 1);
     CHECK(passes(509, 509) == 1);
     CHECK(fixture.last_message().starts_with("🎉 <b>You have completed"));
@@ -179,7 +179,7 @@ TEST_CASE("no notification is sent after the student has left the course or acce
 TEST_CASE("a student with unlocked videos gets one expiry reminder, by the bot or else by email")
 {
     notification_fixture fixture;
-    const auto query = [&] {
+    const auto send_reminders_now = [&] {
         fixture.run_on_loop([&]() -> async::task<void> {
             const auto more = co_await fixture.pool.transact([&](db::transaction& tx) {
                 return send_expiry_reminders(tx, fixture.ctx, fixture.has_mail, std::nullopt);
@@ -193,14 +193,14 @@ TEST_CASE("a student with unlocked videos gets one expiry reminder, by the bot o
     fixture.add_grant(fixture.anna, 502);
     fixture.add_grant(boris, 501);
     fixture.sql("update catalog.courses set access_until = now() + interval '8 days'");
-    query();
+    send_reminders_now();
     CHECK(fixture.count_rows("telegram.notifications") == 0);
 
     // The students' own end replaces the course's, whether it is earlier or later.
     fixture.sql(
         "insert into accounts.student_expiries select id, 5, now() + interval '9 days' from accounts.users;"
         "update catalog.courses set access_until = now() + interval '1 day'");
-    query();
+    send_reminders_now();
     CHECK(fixture.count_rows("telegram.notifications") == 0);
     fixture.sql("delete from accounts.student_expiries");
     const auto [course_days_left, student_days_left] =
@@ -211,8 +211,8 @@ TEST_CASE("a student with unlocked videos gets one expiry reminder, by the bot o
                 course_days_left +
                 " days';"
                 "update telegram.chats set unreachable_at = now() where chat_id = 901");
-    query();
-    query();
+    send_reminders_now();
+    send_reminders_now();
     CHECK(fixture.count_rows("telegram.notifications") == 2);
     CHECK(fixture.count_rows("telegram.messages") == 1);
     CHECK(fixture.last_message().starts_with(
@@ -220,8 +220,8 @@ TEST_CASE("a student with unlocked videos gets one expiry reminder, by the bot o
     CHECK(fixture.query_value("select subject from telegram.mail_queue")
               .find("Видео курса «C++ & more» закроются") != std::string::npos);
     fixture.simulate_send_outcome("refused");
-    query();
-    query();
+    send_reminders_now();
+    send_reminders_now();
     // The email to the second one, too.
     CHECK(fixture.count_rows("telegram.notifications where channel = 'email' and state = 'waiting'") == 2);
     CHECK(fixture.count_rows("telegram.outbox") == 0);
@@ -373,25 +373,25 @@ TEST_CASE("data of deleted accounts is erased, and other accounts are kept")
     fixture.notify_due_students();
     fixture.sql("insert into telegram.telegram_users (telegram_id, first_name, updated_at) values"
                 " (1, 'Silent', now() - interval '31 days'), (2, 'New', now())");
-    const auto put_away_all = [&] {
+    const auto purge_and_count = [&] {
         fixture.run_on_loop([&]() -> async::task<void> { co_await purge_old_data(fixture.ctx); });
         return fixture.query_value(R"(
     select concat_ws(' ', (select count(*) from telegram.unlocked_lessons),
         (select count(*) from telegram.notifications), (select count(*) from telegram.notification_recipients),
         (select string_agg(first_name, ',') from telegram.telegram_users)))");
     };
-    CHECK(put_away_all() == "1 1 1 New");
-    const auto anna_changes = [&] {
+    CHECK(purge_and_count() == "1 1 1 New");
+    const auto deliver_account_event = [&] {
         auto body = [&](db::transaction& tx) {
             runtime::apply_hooks(tx, {.erase = erase_deleted_users}, fixture.anna);
         };
         fixture.run_on_loop([&]() -> async::task<void> { co_await fixture.ctx.db.transact(body); });
         return fixture.count_rows("telegram.notifications");
     };
-    CHECK(anna_changes() == 1);
+    CHECK(deliver_account_event() == 1);
     fixture.sql("update accounts.users set deleted_at = now()");
-    CHECK(anna_changes() == 0);
-    CHECK(put_away_all() == "0 0 0 New");
+    CHECK(deliver_account_event() == 0);
+    CHECK(purge_and_count() == "0 0 0 New");
 }
 
 TEST_CASE("an email with an unknown outcome does not count as delivered")
@@ -401,6 +401,7 @@ TEST_CASE("an email with an unknown outcome does not count as delivered")
     fixture.unlock_lesson(501);
     fixture.advance_time(3s);
     fixture.notify_due_students();
+    // The server twice drops the connection after it has received the email, instead of replying.
     const mail_server server({{{"text", ""}}, {{"text", ""}}});
     fixture.send_next_email(server);
     CHECK(fixture.query_value("select state from telegram.notifications") == "waiting");

@@ -16,6 +16,7 @@ void start_chats(sandbox_fixture& fixture, std::initializer_list<std::int64_t> c
 }
 
 // Sends everything in the queue with the given number of instances.
+// `limits` are {per second, to a chat per second, to a group per minute}; 0: none.
 void drain_send_queue(sandbox_fixture& fixture, int instances = 1, const rate_limits& limits = {0, 0, 0})
 {
     instance_options options;
@@ -210,10 +211,10 @@ TEST_CASE("no message is used to probe whether Telegram is back")
     start_chats(fixture, {ann});
     std::vector<new_message> messages;
     for (std::int64_t i = 0; i < 15; ++i) {
-        const auto chat_ids = 7'100'000'000 + i;
-        fixture.call_sandbox_control("POST", "telegram/users", {{"user", chat_ids}});
-        fixture.send_text_as_user(chat_ids, "/start");
-        messages.push_back(make_broadcast_message(chat_ids, std::to_string(i), "cast"));
+        const auto chat_id = 7'100'000'000 + i;
+        fixture.call_sandbox_control("POST", "telegram/users", {{"user", chat_id}});
+        fixture.send_text_as_user(chat_id, "/start");
+        messages.push_back(make_broadcast_message(chat_id, std::to_string(i), "cast"));
     }
     // Such a call has an unknown outcome; five in a row count as an outage.
     fixture.call_sandbox_control(
@@ -290,13 +291,13 @@ TEST_CASE("a group that became a supergroup is followed")
 {
     sandbox_fixture fixture;
     const auto group = create_group_chat(fixture);
-    const auto now = fixture.call_sandbox_control(
+    const auto supergroup_id = fixture.call_sandbox_control(
         "POST", "telegram/groups/upgrade", {{"user", ann}, {"chat", group}})["chat"];
     add_to_send_queue(fixture, {make_notification_message(group, "1", "one")});
     drain_send_queue(fixture);
     add_to_send_queue(fixture, {make_notification_message(group, "2", "two")});
     drain_send_queue(fixture);
-    CHECK(fixture.received_texts(now.get<std::int64_t>()) == text_list{"one", "two"});
+    CHECK(fixture.received_texts(supergroup_id.get<std::int64_t>()) == text_list{"one", "two"});
 }
 
 TEST_CASE("a sign-in link is encrypted while queued, arrives intact, and is then erased")

@@ -107,7 +107,7 @@ TEST_CASE(
 {
     student_fixture fixture;
     fixture.ctx->bots = {fixture.main};
-    const auto hear = [&] {
+    const auto greet_and_count = [&] {
         auto body = [&](db::transaction& tx) { greet_linked_user(tx, *fixture.ctx, fixture.anna_id); };
         fixture.run_on_loop([&]() -> async::task<void> { co_await fixture.ctx->db.transact(body); });
         return fixture.query_number("select count(*) from telegram.messages");
@@ -121,10 +121,10 @@ TEST_CASE(
     fixture.sql("insert into telegram.chats (bot, chat_id) values ('main', 700)");
     fixture.sql("update access.grants set confirmed_at = now() - interval '2 days' where lesson_id = 501");
     link_through("'telegram-bot'"); // the update handler has already replied
-    CHECK(hear() == 0);
+    CHECK(greet_and_count() == 0);
     link_through("null");
-    CHECK(hear() == 1);
-    CHECK(hear() == 1);
+    CHECK(greet_and_count() == 1);
+    CHECK(greet_and_count() == 1);
     CHECK_THAT(fixture.query_value("select body from telegram.messages"),
         Contains("Your account is linked, Anna") && Contains("/app/watch/502/next"));
 }

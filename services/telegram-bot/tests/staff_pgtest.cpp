@@ -114,9 +114,9 @@ TEST_CASE("an author finds a student, sees why a lesson is locked, and unlocks i
                                {"reason", "was right"}, {"message_to_student", "Well done."}}));
         CHECK(fixture.query_number("select count(*) from telegram.dialogues") == 0);
 
-        const auto became =
+        const auto status_reply =
             co_await fixture.press_button(11, staff_fixture::button_data(requested, "Check status"));
-        CHECK(contains(staff_fixture::text_of(became), "the lesson is unlocked"));
+        CHECK(contains(staff_fixture::text_of(status_reply), "the lesson is unlocked"));
     });
 }
 
@@ -129,7 +129,8 @@ TEST_CASE("an unlock request that cannot complete immediately says what it is wa
     auto& student = fixture.responses["GET /v1/users/" + staff_anna];
     fixture.responses["GET /v1/requests/" + request]["state"] = "pending";
     const auto unlock_data = "staff_open_" + encode_short_uuid(*base::parse_uuid(staff_anna)) + "_5_502";
-    const auto ask = [&](std::string requested, std::string asked_later) -> async::task<void> {
+    const auto check_unlock_replies = [&](std::string requested,
+                                          std::string later_status) -> async::task<void> {
         co_await fixture.press_button(11, unlock_data);
         const auto text_prompt = co_await fixture.send_text(11, "was ill");
         const auto reply =
@@ -138,28 +139,28 @@ TEST_CASE("an unlock request that cannot complete immediately says what it is wa
         CHECK(staff_fixture::text_of(reply) == "👌 Request submitted. " + requested + "\n");
         const auto later =
             co_await fixture.press_button(11, staff_fixture::button_data(reply, "Check status"));
-        CHECK(staff_fixture::text_of(later) == "⏳ " + asked_later + "\n");
+        CHECK(staff_fixture::text_of(later) == "⏳ " + later_status + "\n");
     };
     fixture.run_scenario([&]() -> async::task<void> {
         const std::string no_video = "The video will unlock once it is added to the lesson.";
-        co_await ask(no_video, no_video);
+        co_await check_unlock_replies(no_video, no_video);
         media = nlohmann::json::parse(R"([{"part": 1, "subscription_code": null}])");
         const std::string no_subscription = "The video will unlock once it has a Boomstream subscription.";
-        co_await ask(no_subscription, no_subscription);
+        co_await check_unlock_replies(no_subscription, no_subscription);
         media[0]["subscription_code"] = "S";
         student["has_boom_code"] = false;
         const std::string no_code = "The video will unlock once the student has a Boomstream code.";
-        co_await ask(no_code, no_code);
+        co_await check_unlock_replies(no_code, no_code);
         student["has_boom_code"] = true;
         const std::string soon = "The video will unlock in a few seconds.";
         const std::string moves = "Still in progress.";
-        co_await ask(soon, moves);
+        co_await check_unlock_replies(soon, moves);
         fixture.responses["GET /v1/access-explanation"]["stage"] = "access_ended";
         const std::string ended = "The video will unlock once you extend the student’s access.";
-        co_await ask(ended, ended);
+        co_await check_unlock_replies(ended, ended);
         fixture.responses["GET /v1/access-explanation"]["stage"] = "course_closed";
         const std::string closed = "The video will unlock once you reopen the course for this student.";
-        co_await ask(closed, closed);
+        co_await check_unlock_replies(closed, closed);
     });
 }
 

@@ -61,19 +61,20 @@ struct payment_fixture : sandbox_fixture
     {
         const auto checkout =
             call_sandbox_control("POST", "telegram/pay", {{"user", telegram_id}, {"invoice", link}});
-        json now;
+        json checkout_state;
         co_await wait_until([&] {
-            now =
+            checkout_state =
                 call_sandbox_control("GET", "telegram/checkouts/" + checkout["checkout"].get<std::string>());
-            return now["state"] != "pending";
+            return checkout_state["state"] != "pending";
         });
-        co_return now["state"] == "paid" ? "paid" : now["error"].get<std::string>();
+        co_return checkout_state["state"] == "paid" ? "paid" : checkout_state["error"].get<std::string>();
     }
 };
 
 } // namespace
 
-TEST_CASE("only the buyer may pay, once, before expiry and at the right price", "[with-billing]")
+TEST_CASE("a linked buyer's invoice is paid only by them, once, before expiry and at the right price",
+    "[with-billing]")
 {
     payment_fixture fixture;
     auto& bot = fixture.add_instance();
@@ -108,7 +109,7 @@ TEST_CASE("only the buyer may pay, once, before expiry and at the right price", 
 
         const auto joes = co_await fixture.create_invoice(bot, joes_order);
         fixture.sql("update billing.payments set state = 'open'");
-        // Nobody else's account, and nobody's order but Joe's.
+        // An order whose buyer has not linked Telegram can be paid by a Telegram user without an account.
         const auto unknown = co_await fixture.pay_invoice(joe, joes);
         CHECK(unknown == "paid");
     });

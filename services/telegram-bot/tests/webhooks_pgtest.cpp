@@ -88,7 +88,7 @@ TEST_CASE("the menu button is named in the language of each chat, or else of the
     });
 }
 
-TEST_CASE("Telegram calls the webhook, and nobody else does")
+TEST_CASE("the webhook accepts updates only with Telegram's secret token")
 {
     sandbox_fixture fixture;
     instance_options options;

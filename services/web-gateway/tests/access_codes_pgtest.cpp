@@ -97,14 +97,14 @@ TEST_CASE("an access code works until its owner adds another sign-in method, whi
         fixture.gateway.call("POST", "/v1/users", R"({"email": "anna@example.org", "locale": "en"})")
             .at("/boom_code");
     auto browser = fixture.new_browser();
-    const auto in = browser.sign_in("anna@example.org", code, "/dashboard?course=5");
-    CHECK(in.header("Location") == "/profile/sign-in-methods?next=%2Fdashboard%3Fcourse%3D5");
-    const auto page = browser.get(in.header("Location"));
+    const auto signed_in = browser.sign_in("anna@example.org", code, "/dashboard?course=5");
+    CHECK(signed_in.header("Location") == "/profile/sign-in-methods?next=%2Fdashboard%3Fcourse%3D5");
+    const auto page = browser.get(signed_in.header("Location"));
     for (const auto* offered : {"/profile/identities/stepik/link", "/profile/identities/google/link",
              "/profile/identities/telegram/link", "/profile/password", "href=\"/dashboard?course=5\""})
         CHECK(page.contains(offered));
     auto phone = fixture.new_browser();
-    CHECK(phone.sign_in("anna@example.org", code).status == 303); // typing it ends nothing
+    CHECK(phone.sign_in("anna@example.org", code).status == 303); // using the code does not invalidate it
 
     fixture.stubs.people["anna"] = {{"sub", "g-anna"}};
     REQUIRE(fixture.link("google", browser, "anna").status == 303);
@@ -179,7 +179,7 @@ TEST_CASE("a code alone cannot sign in to an account with a role or with courses
         fixture.stubs.emails[900] = {"anna@example.org"};
         fixture.gateway.sql(
             "insert into accounts.audit_log (actor, action, target, request_id) values ('x', 'session.start', 'user/" +
-            anna + "', 'x')"); // she was here
+            anna + "', 'x')"); // she has signed in before
         auto browser = fixture.new_browser();
         CHECK(fixture.sign_in("stepik", browser, "900").header("Location") == "/login");
         CHECK(sign_in_by_code(browser, "123456789").status == 303);
@@ -200,13 +200,13 @@ TEST_CASE("an access code works only for accounts without another verified sign-
         {"telegram", ", telegram_id = 71, telegram_verified_at = now()"},
         {"telegram-noted", ", telegram_id = 72"}, {"telegram-noted-used", ", telegram_id = 74"}};
     int number = 0;
-    for (const auto& [kind, is] : kinds) {
+    for (const auto& [kind, columns] : kinds) {
         const auto email = kind + "@example.org";
         const auto id = fixture.add_account(email, "12345678" + std::to_string(++number));
-        set_access_code(fixture.gateway, id, "22345678" + std::to_string(number), is);
+        set_access_code(fixture.gateway, id, "22345678" + std::to_string(number), columns);
     }
     number = 0;
-    for (const auto& [kind, is] : kinds) {
+    for (const auto& [kind, columns] : kinds) {
         INFO(kind);
         const auto done =
             fixture.new_browser().sign_in(kind + "@example.org", "22345678" + std::to_string(++number));
@@ -228,9 +228,9 @@ TEST_CASE("an access code works only for accounts without another verified sign-
     for (const auto* const noted : {"72", "74"}) {
         INFO(noted);
         auto phone = fixture.new_browser();
-        const auto no = fixture.sign_in("telegram", phone, noted);
-        CHECK(no.status == 403);
-        CHECK(no.contains("/login?next=%2Flogin%2Fadd-method%3Fmethod%3Dtelegram"));
+        const auto refusal = fixture.sign_in("telegram", phone, noted);
+        CHECK(refusal.status == 403);
+        CHECK(refusal.contains("/login?next=%2Flogin%2Fadd-method%3Fmethod%3Dtelegram"));
         const std::string email =
             number == 5 ? "telegram-noted@example.org" : "telegram-noted-used@example.org";
         REQUIRE(phone.sign_in(email, "22345678" + std::to_string(++number)).status == 303);
@@ -239,7 +239,7 @@ TEST_CASE("an access code works only for accounts without another verified sign-
         CHECK(fixture.sign_in("telegram", again, noted).status == 303);
     }
 
-    // Where Google is disabled, its people need the code still.
+    // While Google sign-in is disabled, an account that has only Google keeps its code.
     fixture.providers.google.reset();
     CHECK(fixture.new_browser().sign_in("google@example.org", "223456781").status == 303);
     fixture.gateway.sql(
@@ -294,7 +294,7 @@ TEST_CASE(
             id + "', 'x', 'cgk_', sha256('x'), '{me}')");
         fixture.stubs.emails[900] = {"vera@example.org"};
         auto vera = fixture.new_browser();
-        CHECK(fixture.sign_in("stepik", vera, "900").header("Location") == "/login"); // somebody was here
+        CHECK(fixture.sign_in("stepik", vera, "900").header("Location") == "/login"); // the account is in use
         REQUIRE(vera.sign_in_by_link("vera@example.org").status == 303);              // by an email, say
         CHECK(vera.get("/lessons/501?course=5").status == 200);
         CHECK(thief.get("/dashboard").status == 302);

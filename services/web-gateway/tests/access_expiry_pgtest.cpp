@@ -54,7 +54,7 @@ TEST_CASE("after access expires, every page shows the date and nothing can be wa
     const auto page = school.browser.get("/lessons/501");
     CHECK(page.contains("” expired on 5 January 2026."));
     CHECK_FALSE(page.contains("Watch</span></button>"));
-    // Asked for in the minute before.
+    // A play link that was issued before the expiry no longer works.
     CHECK(school.browser.get(link, {{"Sec-Fetch-Dest", "iframe"}}).status == 403);
     CHECK(watch().header("Location") == "/lessons/501?course=5");
     CHECK(school.dashboard().contains("<small>Video access expired on 5 January 2026</small>"));
@@ -96,7 +96,7 @@ TEST_CASE("an earlier expiry date must confirm the number of affected students, 
     CHECK(school.gateway.database_snapshot() == before);
 
     CHECK(put(R"({"access_until": "2090-01-01T00:00:00Z", "students_losing_access": 1})").status == 200);
-    CHECK(put(R"({"access_until": "2090-01-01T00:00:00Z"})").status == 200); // as it is
+    CHECK(put(R"({"access_until": "2090-01-01T00:00:00Z"})").status == 200); // unchanged
     CHECK(put(R"({"access_until": "2091-01-01T00:00:00Z"})").status == 200);
     CHECK(put(R"({"access_until": "2090-06-01T00:00:00Z"})").error_summary() ==
           "400 invalid_value students_losing_access");
@@ -259,8 +259,9 @@ TEST_CASE("a closed course shows the author's message everywhere and plays nothi
     school.gateway.sql("delete from fixture.v_grants where course_id = 6");
     CHECK((!names_copy() && clara.get(page).contains("All videos of this course stop")));
 
-    // Audiences, figures and the mark in the list of contacts.
-    const auto readers = [&] {
+    // Four digits: the students in the audience "stopped at 504", enrolled, who passed 501, and who have 501
+    // unlocked. " marked" follows if the list of contacts shows the closure.
+    const auto counts_and_mark = [&] {
         const auto figures = school.gateway.call("GET", "/v1/courses/5/analytics");
         return school.gateway.query_value(
                    "select count(*) from accounts.audience_members('stopped_at', null, 504, '{5}', true, '')") +
@@ -268,7 +269,7 @@ TEST_CASE("a closed course shows the author's message everywhere and plays nothi
                (clara.get("/admin/students?course=5").contains("” is closed for this student") ? " marked"
                                                                                                : "");
     };
-    CHECK(readers() == "1111");
+    CHECK(counts_and_mark() == "1111");
     const auto refused = close(std::string(501, 'x'));
     CHECK((refused.status == 422 && refused.contains("value=\"Write to me.\"")));
     CHECK(close("leaks videos").status == 303);
@@ -283,7 +284,7 @@ TEST_CASE("a closed course shows the author's message everywhere and plays nothi
             .post("/lessons/501/watch", {{"csrf", school.browser.csrf()}, {"course", "5"}, {"part", "1"}})
             .contains("/play/"));
     CHECK(has_access() == "f");
-    CHECK(readers() == "0000 marked");
+    CHECK(counts_and_mark() == "0000 marked");
     CHECK_FALSE(clara.get("/admin/students/csv?q=anna").text.ends_with(",\r\n")); // the day of the closure
     school.gateway.sql("update fixture.v_lesson_state set passed = true, earliest_passed_at = now()");
     CHECK_FALSE(school.dashboard().contains("Course completed!"));
@@ -570,19 +571,19 @@ TEST_CASE("a Stepik teacher sees why the course has no progress for them, and wh
     school.gateway.sql(
         "update fixture.v_enrollments set is_teacher = true; delete from fixture.v_grants; delete from fixture.v_lesson_state");
     const auto sentence = "You teach this course, so Stepik does not track your progress.";
-    const auto asks = school.dashboard();
+    const auto as_teacher = school.dashboard();
     for (const int lesson : {501, 503, 504})
-        CHECK(has(lesson_html(asks, lesson), sentence));
-    CHECK(asks.contains("Ask the course author to unlock lessons for you."));
-    CHECK_FALSE(asks.contains("Refresh progress"));
-    CHECK_FALSE(asks.contains("You are not enrolled")); // though that is what came of the check
+        CHECK(has(lesson_html(as_teacher, lesson), sentence));
+    CHECK(as_teacher.contains("Ask the course author to unlock lessons for you."));
+    CHECK_FALSE(as_teacher.contains("Refresh progress"));
+    CHECK_FALSE(as_teacher.contains("You are not enrolled")); // although the sync's outcome was not_enrolled
     const auto own_page = "/admin/students/" + school.anna;
-    CHECK_FALSE(asks.contains(own_page));
+    CHECK_FALSE(as_teacher.contains(own_page));
     REQUIRE(school.gateway
                 .call("PUT", "/v1/users/" + school.anna + "/roles", R"({"role": "author", "course_id": 5})")
                 .status == 200);
-    const auto may = school.dashboard();
-    CHECK(may.contains(
+    const auto as_author = school.dashboard();
+    CHECK(as_author.contains(
         "href=\"" + own_page + "#course-5\">Grant yourself access to the lessons you need.</a>"));
     CHECK(school.browser.get(own_page).contains("Unlock selected"));
     CHECK(explain_access(school, 501).at("/stage") == "teaches");

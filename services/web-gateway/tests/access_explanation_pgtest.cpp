@@ -170,7 +170,7 @@ TEST_CASE("staff see who revoked a lesson and why, in one sentence")
     CHECK(explanation.at("/trail/decision/detail") == "revoked by olga: not paid: twice");
     CHECK(explanation.at("/trail/decision/staff_reason") == "not paid: twice");
     CHECK(explanation.at("/student/sentence") == "The video for “Hello” is locked.");
-    // A course of nobody's any more.
+    // The lesson stays revoked after the student has left the course.
     fixture.gateway.sql("delete from fixture.v_enrollments where stepik_user_id = 900");
     CHECK(fixture.explain_access("user=" + fixture.anna + "&lesson=501").at("/stage") == "revoked");
 }
@@ -264,7 +264,7 @@ TEST_CASE("the explanation names purchased, gifted or won access, and its expiry
     CHECK(explanation.at("/trail/entitlement/slice") == "guest-list");
     CHECK(explanation.at("/trail/decision/detail") == "unlocked by guest-list: 17");
 
-    // At once, however long Boomstream takes.
+    // The lesson is locked as soon as the entitlement ends, before Boomstream revokes the grant.
     fixture.gateway.sql("update fixture.v_entitlements set until = now()");
     explanation = fixture.explain_access("user=" + fixture.anna + "&lesson=501&lang=en");
     CHECK(explanation.at("/stage") == "steps_missing");
@@ -273,6 +273,6 @@ TEST_CASE("the explanation names purchased, gifted or won access, and its expiry
           "Your access has ended. The video unlocks when you solve all tasks in “Hello”: 1 of 3 so far.");
     fixture.set_grant_state(
         "revoked", ", entitled_by, revoked_by, has_lapsed", ", 'guest-list', 'guest-list', true");
-    // Nobody has closed it.
+    // A lapsed grant does not count as a revocation by staff.
     CHECK(fixture.explain_access("user=" + fixture.anna + "&lesson=501").at("/stage") == "steps_missing");
 }

@@ -172,6 +172,7 @@ TEST_CASE("the grant list has all timestamps, filters and pagination, and author
     school.gateway.sql("update fixture.v_grants set priority = 'fresh" + of_anna);
     CHECK(all.contains("aria-current=\"page\">Video unlocks</a>"));
 
+    // One letter for each listed grant: "a" is Anna's confirmed one, "f" her failed one, and "b" is Boris's.
     const auto shows = [&](test_browser& browser, const std::string& query) {
         const auto page = browser.get("/admin/grants?" + query);
         INFO(query << "\n" << page.text);
@@ -374,7 +375,7 @@ TEST_CASE("the grant stream applies its filter, reports rows that stop matching,
         if (seen && seen->event == "times") // another test's transaction has held the log back for seconds
             seen = co_await stream.next_event(20s);
         REQUIRE(seen);
-        CHECK(event_json(seen).at("/gone/0") == open); // it may stand on the page as waiting
+        CHECK(event_json(seen).at("/gone/0") == open); // the page may still list it as pending
         CHECK_FALSE(has(event_json(seen).at("/html"), "<tr"));
 
         std::vector<feed_record> records;
@@ -473,7 +474,7 @@ TEST_CASE("analytics show enrollment, progress and unwatched videos")
     CHECK(school.gateway.call("GET", "/v1/courses/7/analytics").error_summary() ==
           "404 course_not_found course_id");
 
-    // The views of an unenrolled student are not counted.
+    // Deleting an account deletes its views.
     REQUIRE(school.browser
                 .post("/profile/delete", {{"csrf", school.browser.csrf()}, {"email", "anna@example.org"}})
                 .status == 200);
@@ -483,7 +484,8 @@ TEST_CASE("analytics show enrollment, progress and unwatched videos")
 TEST_CASE("analytics name the three lessons at which most students stop, and compare cohorts")
 {
     admin_fixture school;
-    // 20 have enrolled: 4 never began, 6 passed the first lesson alone, 7 the second one, 3 the last. Of each the odd ones are gone.
+    // 20 have enrolled: 4 never began, 6 passed the first lesson alone, 7 the second one, 3 the last. Those with an
+    // odd number have been inactive for 30 days.
     school.gateway.sql(R"(
     delete from fixture.v_enrollments; delete from fixture.v_lesson_state;
     insert into fixture.v_enrollments select 5, 1000 + n, now() - (case when n <= 8 then 10 else 45 end) * interval '1 day',

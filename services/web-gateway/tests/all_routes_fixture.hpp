@@ -14,7 +14,7 @@ namespace coursegate::web_gateway::tests {
 struct all_routes_fixture : classroom
 {
     fake_daemon upstream{gateway.executor()};
-    upstream_client listed{
+    upstream_client upstream_connections{
         gateway.executor(), all_daemons()}; // the gateway keeps a pointer to it after every_route()
     second_gateway site{gateway, gateway_stubs{nullptr, {}, nullptr, all_daemons()}};
 
@@ -34,7 +34,7 @@ struct all_routes_fixture : classroom
     std::vector<std::pair<std::string, std::string>> every_route()
     {
         std::vector<std::pair<std::string, std::string>> out;
-        for (const auto& r : with_upstream_routes(site.wiring(), listed, routes(site.wiring())))
+        for (const auto& r : with_upstream_routes(site.wiring(), upstream_connections, routes(site.wiring())))
             out.emplace_back(r.method, r.pattern);
         return out;
     }

@@ -74,7 +74,7 @@ TEST_CASE("an API key is created in the profile, shown once, and works until rev
     CHECK(row.text.find(key.substr(12)) == std::string::npos);
 
     const header_list args{{"Authorization", "Bearer " + key}};
-    const auto own = school.gateway.call("GET", "/v1/me/dashboard", {}, args, false);
+    const auto own = school.gateway.call("GET", "/v1/me/dashboard", {}, args, /*with_token=*/false);
     REQUIRE(own.status == 200);
     CHECK(own.text == school.browser.get("/v1/me/dashboard").text);
     const auto list = school.browser.get("/profile/api-keys");
@@ -88,7 +88,7 @@ TEST_CASE("an API key is created in the profile, shown once, and works until rev
     CHECK(school.browser.post("/profile/api-keys/revoke", {{"csrf", school.browser.csrf()}, {"key", id}})
               .status == 303);
     CHECK(school.gateway.last_audit().at("/action") == "api_key.revoke");
-    CHECK(school.gateway.call("GET", "/v1/me/dashboard", {}, args, false).error_summary() ==
+    CHECK(school.gateway.call("GET", "/v1/me/dashboard", {}, args, /*with_token=*/false).error_summary() ==
           "401 unauthorized ");
     CHECK(school.browser.get("/profile/api-keys?revoked=1").contains("The API key was revoked"));
 }
@@ -195,13 +195,13 @@ TEST_CASE("each operation requires the scope that openapi.yaml names", "[with-al
                 CHECK(school.call_with_key(all_but.at(scope), method, target, method == "GET" ? "" : "{}")
                           .error_summary() == "403 forbidden ");
                 const auto wrong = target.ends_with("/csv") ? "?nothing=1" : ""; // a table is no JSON
-                const auto further = school
-                                         .call_with_key(all, method, target + wrong,
-                                             method == "GET" ? "" : R"({"nothing": 1})")
-                                         .status;
+                const auto status_with_scope = school
+                                                   .call_with_key(all, method, target + wrong,
+                                                       method == "GET" ? "" : R"({"nothing": 1})")
+                                                   .status;
                 const bool asks_broker = target == "/v1/dead-letters"; // and there is none here
-                CHECK(
-                    (further == 200 || further == 400 || further == 404 || (asks_broker && further == 503)));
+                CHECK((status_with_scope == 200 || status_with_scope == 400 || status_with_scope == 404 ||
+                       (asks_broker && status_with_scope == 503)));
             }
             if (scope != "me")
                 CHECK(school.call_with_key(students, method, target, method == "GET" ? "" : "{}")
@@ -384,7 +384,7 @@ TEST_CASE("credentials that an author added to an account are revoked with its f
               "where id = '" +
               id + "'") == "new@example.net");
 
-    school.sign_in(); // whom no author has made
+    school.sign_in(); // no author created Anna's account, so her session survives a role
     school.assign_role(school.anna, R"({"role": "support"})");
     CHECK(school.browser.get("/dashboard").status == 200);
 }
@@ -475,7 +475,7 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
     const auto admins = school.create_api_key(school.boris, every_scope);
     const auto annas = school.create_api_key(school.anna, {"me"});
     const auto spare = school.create_api_key(school.anna, {"me"});
-    school.gateway.set_up_passwords(); // one of these is an email
+    school.gateway.set_up_passwords(); // one of the examples sends an email
     REQUIRE(
         school.gateway.call("POST", "/v1/users", R"({"email": "oleh@example.org", "phone": "380501234567"})")
             .status == 201); // has not signed in yet
@@ -484,17 +484,17 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
     const auto import =
         school.call_with_key(admins, "POST", "/v1/imports", R"({"table": "email\nnew@example.org\n"})");
     REQUIRE(import.status == 201);
-    const auto new_faq_entry = [&] { // one of these deletes an entry
+    const auto new_faq_entry = [&] { // one of the examples deletes an entry
         const auto entered =
             R"({"list": "school", "answer": "Now.", "question": ")" + base::to_string(base::new_uuid());
         return school.call_with_key(admins, "POST", "/v1/faq", entered + "\"}").at("/entry_id");
     };
     const auto question =
         school.call_with_key(annas, "POST", "/v1/me/questions", R"({"course_id": 5, "text": "When?"})");
-    // What changes nothing, what needs a broker (test_first_grant.py), and what needs something to take back or an
-    // account beside this one, a recording (tests/e2e/live) or Boomstream, and has tests of its own.
-    const std::set<std::string> elsewhere{"checkCourseKeys", "redriveDeadLetters", "undo", "mergeUsers",
-        "uploadRecording", "migrateSubscription", "acceptCourseTransfer"};
+    // These have their own tests. They change nothing, or need a broker (test_first_grant.py), something to undo, a
+    // second account, a recording (tests/e2e/live) or Boomstream.
+    const std::set<std::string> skipped_operations{"checkCourseKeys", "redriveDeadLetters", "undo",
+        "mergeUsers", "uploadRecording", "migrateSubscription", "acceptCourseTransfer"};
     const auto replace = [](std::string text, const std::string& placeholder, const std::string& value) {
         for (auto at = text.find(placeholder); at != text.npos;
             at = text.find(placeholder, at + value.size()))
@@ -506,16 +506,16 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
         for (const auto& entry : path.value().items()) {
             const auto& operation = entry.value();
             if (entry.key() == "parameters" || entry.key() == "get" ||
-                elsewhere.contains(operation["operationId"].get<std::string>()))
+                skipped_operations.contains(operation["operationId"].get<std::string>()))
                 continue;
             const auto name = operation["operationId"].get<std::string>();
             INFO(name);
-            const bool is_own = path.key().starts_with("/v1/me");
-            // One of these gives her one.
+            const bool is_me_route = path.key().starts_with("/v1/me");
+            // One of the examples gives Anna a role.
             school.gateway.sql("delete from accounts.user_roles where user_id = '" + school.anna + "'");
             school.browser.cookies.clear();
-            if (is_own)
-                school.sign_in(); // some of these end sessions
+            if (is_me_route)
+                school.sign_in(); // some of the examples end sessions
             const auto id =
                 path.key().starts_with("/v1/imports/")     ? import.at("/import_id")
                 : path.key().starts_with("/v1/faq/")       ? new_faq_entry()
@@ -543,11 +543,13 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
             for (auto& ch : method)
                 ch = static_cast<char>(std::toupper(ch));
             const bool by_key = operation["x-scope"] != "none";
-            const auto key = !by_key ? std::string(is_own ? token_of_bot : token) : is_own ? annas : admins;
-            header_list once{{"Idempotency-Key", name}};
-            if (is_own && !by_key) {
+            const auto key = !by_key       ? std::string(is_me_route ? token_of_bot : token)
+                             : is_me_route ? annas
+                                           : admins;
+            header_list idempotency_headers{{"Idempotency-Key", name}};
+            if (is_me_route && !by_key) {
                 school.link_telegram(school.anna);
-                once.emplace_back("X-Actor", school.anna);
+                idempotency_headers.emplace_back("X-Actor", school.anna);
             }
             if (name == "updateLessonAccess") // Earlier examples have shut her out.
                 school.gateway.sql(
@@ -557,16 +559,16 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
                 school.gateway.sql(
                     "insert into accounts.second_factors (user_id, secret_ciphertext, confirmed_at) values ('" +
                     school.anna + "', 'x', now())");
-            const auto first = school.call_with_key(key, method, target, body, once);
+            const auto first = school.call_with_key(key, method, target, body, idempotency_headers);
             INFO(method << " " << target << " " << body << " -> " << first.status << " " << first.text);
             CHECK(first.status < 300);
             const auto before = school.gateway.database_snapshot();
-            const auto again = school.call_with_key(key, method, target, body, once);
+            const auto again = school.call_with_key(key, method, target, body, idempotency_headers);
             CHECK(again.headers.get("Idempotent-Replayed") == "true");
             CHECK(again.status == first.status);
             CHECK(again.text == first.text);
             CHECK(school.gateway.database_snapshot() == before);
-            if (is_own && !by_key) // else her code would not let her in again
+            if (is_me_route && !by_key) // else her code would not let her in again
                 school.gateway.sql(
                     "update accounts.users set telegram_id = null, telegram_verified_at = null where id = '" +
                     school.anna + "'");
@@ -591,7 +593,7 @@ TEST_CASE("a late repetition under an Idempotency-Key does not undo what came af
           "409 idempotency_key_reused Idempotency-Key");
 }
 
-TEST_CASE("a stream by a key shows its owner's courses, and ends when the key does")
+TEST_CASE("a stream opened with an API key shows its owner's courses, and ends when the key is deleted")
 {
     api_keys_fixture school;
     const auto key = school.create_api_key(school.clara, {"read"});

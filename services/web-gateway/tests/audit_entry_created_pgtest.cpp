@@ -85,8 +85,8 @@ TEST_CASE("a daemon can audit only its own subjects, and the row names it by its
     event.target = "course/5";
     event.done_at = base::now() + std::chrono::hours(24);
     // The daemon that the row names, or "refused".
-    const auto note = [&](const std::optional<std::string>& login, const std::string& source,
-                          const std::string& action) {
+    const auto deliver = [&](const std::optional<std::string>& login, const std::string& source,
+                             const std::string& action) {
         event.action = action;
         events::message_context message;
         message.envelope = events::wrap(source, event);
@@ -99,22 +99,22 @@ TEST_CASE("a daemon can audit only its own subjects, and the row names it by its
     };
     for (const auto& sender : slices::all()) {
         INFO(sender.service);
-        // web-gateway decides by some of these who may come in.
+        // No daemon may record these actions: web-gateway bases sign-in decisions on some of them.
         for (const auto* action : {"role.assign", "session.start", "identity.link", "password.set",
                  "user.merge", "sign_in_link.create", "telegram_link.create", "grant.grant", "course.change"})
-            CHECK(note(sender.role(), sender.service, action) == "refused");
+            CHECK(deliver(sender.role(), sender.service, action) == "refused");
         for (const auto& owner : slices::all())
             for (const auto& subject : owner.audits)
-                CHECK(note(sender.role(), owner.service,
+                CHECK(deliver(sender.role(), owner.service,
                           subject.find('.') == subject.npos ? subject + ".x" : subject) ==
                       (&sender == &owner ? owner.service : "refused"));
     }
-    CHECK(note("shared", "guest-list", "guest.invite") == "login/shared");
-    CHECK(note("shared", "guest-list", "role.assign") == "refused");
-    CHECK(note(std::nullopt, "guest-list", "guest.invite") == "broker");
-    CHECK(note(std::nullopt, "nobody", "guest.invite") == "refused");
+    CHECK(deliver("shared", "guest-list", "guest.invite") == "login/shared");
+    CHECK(deliver("shared", "guest-list", "role.assign") == "refused");
+    CHECK(deliver(std::nullopt, "guest-list", "guest.invite") == "broker");
+    CHECK(deliver(std::nullopt, "nobody", "guest.invite") == "refused");
     event.via_daemon = "billing";
-    CHECK(note("coursegate_guest_list", "guest-list", "guest.invite") == "refused");
+    CHECK(deliver("coursegate_guest_list", "guest-list", "guest.invite") == "refused");
     CHECK(database.query_value("select count(*) from accounts.audit_log where at > received_at") == "0");
     testkit::run(loop, [&] { return pool.stop(); });
 }

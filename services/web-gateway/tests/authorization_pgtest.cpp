@@ -25,11 +25,11 @@ enum class resource_owner
 struct attempt
 {
     std::string target;
-    resource_owner object = resource_owner::open;
+    resource_owner owner = resource_owner::open;
     fields form{}; // of a POST, besides csrf
 };
 
-// By a token or a key. A session only looks at what is one's own.
+// Whether the route needs a token or an API key. A session is enough only for GET /v1/me and the routes below it.
 bool is_api_route(const std::string& route)
 {
     return route.find(" /v1/") != std::string::npos && !route.starts_with("GET /v1/me");
@@ -440,7 +440,7 @@ TEST_CASE("no route exposes or changes another user's data", "[with-all][slow]")
             continue;
         }
         const auto& route_attempt = found->second;
-        if (route_attempt.object == resource_owner::open)
+        if (route_attempt.owner == resource_owner::open)
             continue;
         const auto before = school.gateway.database_snapshot();
         const auto refused = [&](test_browser& browser, const std::string& csrf) {
@@ -455,19 +455,19 @@ TEST_CASE("no route exposes or changes another user's data", "[with-all][slow]")
             // Everybody may download the own part of the log and the own students.
             school.gateway.sql("delete from accounts.audit_log where action = 'audit_log.download' "
                                "or after->>'table' = 'progress'");
-            if (route_attempt.object != resource_owner::own)
+            if (route_attempt.owner != resource_owner::own)
                 CHECK(school.gateway.database_snapshot() == before);
             return page.status;
         };
         CHECK(refused(anonymous, "x") != 200);
-        if (route_attempt.object == resource_owner::own)
+        if (route_attempt.owner == resource_owner::own)
             continue; // others see themselves there, in the tests of each page
         refused(boris, boris_csrf);
-        if (route_attempt.object == resource_owner::annas)
+        if (route_attempt.owner == resource_owner::annas)
             refused(clara, clara_csrf);
-        if (route_attempt.object == resource_owner::staffs)
+        if (route_attempt.owner == resource_owner::staffs)
             continue; // an author is staff; support, below, is rejected where something changes
-        if (route_attempt.object == resource_owner::course_5)
+        if (route_attempt.owner == resource_owner::course_5)
             refused(clara, clara_csrf); // may come in, and sees her own course there
         // Support is read-only. Viewing the site as a student counts as a read, and is audited.
         if (route.starts_with("POST ") && route != "POST /admin/students/{id}/view-as")
@@ -487,18 +487,18 @@ TEST_CASE("requests that were denied to others succeed for an authorized user", 
         "update accounts.users set email = 'stepik-900@no-mail.invalid' where id = '" + school.anna + "'");
     for (const auto& [route, route_attempt] : attempts) {
         // The account goes last, with it its session.
-        if (route_attempt.object == resource_owner::open || route == "POST /profile/delete" ||
+        if (route_attempt.owner == resource_owner::open || route == "POST /profile/delete" ||
             route == "POST /profile/sessions/end")
             continue;
         INFO(route);
         const bool hers =
-            route_attempt.object == resource_owner::annas || route_attempt.object == resource_owner::own;
+            route_attempt.owner == resource_owner::annas || route_attempt.owner == resource_owner::own;
         school.gateway.sql("delete from accounts.audit_log where action like '%.download'");
         const auto page =
             send_attempt(hers ? school.browser : emil, route, route_attempt, hers ? anna_csrf : emil_csrf);
         INFO(page.text.substr(0, 300));
         CHECK(page.status < 400);
-        if (route.find(" /v1/") == std::string::npos) // programs know it by its domain
+        if (route.find(" /v1/") == std::string::npos) // the API returns it, and clients recognize its domain
             CHECK_FALSE(page.contains("no-mail.invalid"));
         CHECK((page.status != 302 || page.header("Location").find("/login") == std::string::npos));
         // Each download is recorded once; the table of all students, once for each course in it, because an author

@@ -41,7 +41,7 @@ TEST_CASE("slow senders use only their share of the body budget, and never the r
             admitted += name + " ";
         });
     };
-    const auto until = [&](std::string expected) -> async::task<void> {
+    const auto expect_admitted = [&](std::string expected) -> async::task<void> {
         co_await testkit::eventually_async(5s, [&] { return admitted.size() >= expected.size(); });
         CHECK(admitted == expected);
     };
@@ -54,15 +54,15 @@ TEST_CASE("slow senders use only their share of the body budget, and never the r
         send("e1", "office", 11); // waits for the total file budget
         send("a3", "school", 10);
         send("b2", "school", 10); // waits for the network's share of forms
-        co_await until("a1 b1 d1 a3 ");
+        co_await expect_admitted("a1 b1 d1 a3 ");
         held.erase("a3");
         held.erase("b1"); // the school has had its turn
-        co_await until("a1 b1 d1 a3 b2 e1 ");
+        co_await expect_admitted("a1 b1 d1 a3 b2 e1 ");
         held.erase("d1");
-        co_await until("a1 b1 d1 a3 b2 e1 c1 ");
+        co_await expect_admitted("a1 b1 d1 a3 b2 e1 c1 ");
         held.erase("a1");
-        co_await until("a1 b1 d1 a3 b2 e1 c1 a2 ");
-        co_await gate.close(false);
+        co_await expect_admitted("a1 b1 d1 a3 b2 e1 c1 a2 ");
+        co_await gate.close(/*cancel=*/false);
     };
     testkit::run(loop, all);
 }

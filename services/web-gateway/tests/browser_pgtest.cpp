@@ -125,7 +125,7 @@ std::vector<int> test_browser::post_concurrently(const std::string& target, cons
                 const auto answered = co_await client.send(outgoing);
                 status = answered.has_value() ? answered->status : 0;
             });
-        co_await gate.close(false);
+        co_await gate.close(/*cancel=*/false);
     });
     return out;
 }

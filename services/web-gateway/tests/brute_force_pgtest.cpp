@@ -97,8 +97,8 @@ TEST_CASE("behind a proxy, limits use the client IP address, and an IPv6 network
     test_browser browser(gateway, behind_proxy.port());
     const auto csrf = browser.get("/login").hidden_field("csrf");
     const auto attempt = [&](const std::string& from, const std::string& email) {
-        test_browser once(browser);
-        return once
+        test_browser browser_copy(browser);
+        return browser_copy
             .post("/login", {{"csrf", csrf}, {"email", email}, {"code", "123456789"}},
                 {{"X-Forwarded-For", from}})
             .status;
@@ -106,11 +106,11 @@ TEST_CASE("behind a proxy, limits use the client IP address, and an IPv6 network
     for (int i = 0; i < 55; ++i)
         CHECK(attempt("2001:db8:0:7::" + std::to_string(i), "nobody" + std::to_string(i) + "@example.org") ==
               422);
-    auto& pace = behind_proxy.wiring().user_limits.throttle;
+    auto& throttle = behind_proxy.wiring().user_limits.throttle;
     const auto wait_at = [&](const std::string& network) {
         const std::vector<sign_in_throttle::network> from{{network}};
-        pace.reserve_slot(from, "fresh", sign_in_throttle::clock::now());
-        return pace.reserve_slot(from, "fresh", sign_in_throttle::clock::now()).count();
+        throttle.reserve_slot(from, "fresh", sign_in_throttle::clock::now());
+        return throttle.reserve_slot(from, "fresh", sign_in_throttle::clock::now()).count();
     };
     CHECK(wait_at("20010db800000007/64") > 0);
     CHECK(wait_at("20010db800000008/64") == 0);

@@ -13,8 +13,8 @@
 
 namespace coursegate::web_gateway::tests {
 
-// Anna in course 5: "Hello" is open, "Loops" in progress, "Theory" comes with it, "Tasks" is locked with one task of
-// two to go.
+// Anna in course 5: "Hello" is open, "Loops" is being unlocked, "Theory" unlocks with it, and "Tasks" is locked with
+// one task of two to go.
 struct classroom
 {
     running_gateway gateway;
@@ -108,10 +108,10 @@ struct classroom
         const std::string& body = {}, header_list headers = {})
     {
         headers.emplace_back("Authorization", "Bearer " + key);
-        return gateway.call(method, target, body, headers, false);
+        return gateway.call(method, target, body, headers, /*with_token=*/false);
     }
 
-    // Adds a user. `role` as it is given: R"({"role": "admin"})"; `more` of the account: R"(, "stepik_user_id": 901)".
+    // Adds a user. `role` is JSON: R"({"role": "admin"})". `more`: further members, as R"(, "stepik_user_id": 901)".
     // Returns the ID.
     std::string add_member(const std::string& email, const std::string& code, const std::string& role = {},
         const std::string& more = {})

@@ -240,18 +240,17 @@ TEST_CASE("a person's own action makes a contact, and gives the author no power 
     CHECK(page.contains("attended in person"));
     CHECK(school.clara.get("/admin/grants").contains(path + "\">Nina<"));
     CHECK(school.felix.get(path).status == 404);
-    const auto csrf = school.clara.csrf(), once = base::to_string(base::new_uuid());
+    const auto csrf = school.clara.csrf(), nonce = base::to_string(base::new_uuid());
     const auto before = school.gateway.database_snapshot();
-    CHECK(school.clara.post(path + "/sign-in-link", {{"csrf", csrf}, {"nonce", once}}).status == 403);
-    CHECK(
-        school.clara.post(path + "/rotate-code", {{"csrf", csrf}, {"nonce", once}, {"reason", "x"}}).status ==
-        403);
+    CHECK(school.clara.post(path + "/sign-in-link", {{"csrf", csrf}, {"nonce", nonce}}).status == 403);
+    CHECK(school.clara.post(path + "/rotate-code", {{"csrf", csrf}, {"nonce", nonce}, {"reason", "x"}})
+              .status == 403);
     CHECK(
         school.clara.post(path + "/account", {{"csrf", csrf}, {"email", "mine@example.net"}, {"reason", "x"}})
             .status == 403);
     CHECK(school.clara
               .post(school.page_of(school.anna) + "/merge",
-                  {{"csrf", csrf}, {"nonce", once}, {"from", school.nina}, {"reason", "x"}})
+                  {{"csrf", csrf}, {"nonce", nonce}, {"from", school.nina}, {"reason", "x"}})
               .status >= 400);
     CHECK(school.gateway.database_snapshot() == before);
 }

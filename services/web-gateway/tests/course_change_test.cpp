@@ -42,7 +42,7 @@ coursegate::courses::course sample_course()
     return out;
 }
 
-// What the rules open to somebody to whom nothing was open but what is granted.
+// The lessons that are open to the student under `rules`.
 lessons unlocked_lessons(const std::vector<access_rule>& rules, const student_status& student)
 {
     lessons out;
@@ -89,17 +89,17 @@ TEST_CASE("the media fingerprint changes with the map, the default subscription 
 TEST_CASE("invalid credentials block saving, unverified ones need confirmation, and warnings do neither")
 {
     using probe::credential_problem;
-    CHECK(probe::may_be_saved({}, false));
-    CHECK(probe::may_be_saved({credential_problem::learners_not_visible}, false));
-    CHECK_FALSE(probe::may_be_saved({credential_problem::stepik_unavailable}, false));
+    CHECK(probe::may_be_saved({}, /*is_confirmed=*/false));
+    CHECK(probe::may_be_saved({credential_problem::learners_not_visible}, /*is_confirmed=*/false));
+    CHECK_FALSE(probe::may_be_saved({credential_problem::stepik_unavailable}, /*is_confirmed=*/false));
     CHECK(
         probe::may_be_saved({credential_problem::stepik_unavailable, credential_problem::boomstream_unclear,
                                 credential_problem::stepik_busy, credential_problem::boomstream_unavailable},
-            true));
+            /*is_confirmed=*/true));
     for (const auto wrong : {credential_problem::wrong_secret, credential_problem::course_not_found,
              credential_problem::grade_book_not_visible, credential_problem::wrong_api_key,
              credential_problem::subscription_not_found})
-        CHECK_FALSE(probe::may_be_saved({wrong}, true));
+        CHECK_FALSE(probe::may_be_saved({wrong}, /*is_confirmed=*/true));
 }
 
 TEST_CASE("which lessons rules unlock, and who gets access when they change")
@@ -114,7 +114,7 @@ TEST_CASE("which lessons rules unlock, and who gets access when they change")
 
     CHECK(unlocked_lessons({}, nobody).empty());
     CHECK(unlocked_lessons({}, student).empty());
-    CHECK(unlocked_lessons({}, passed_two) == lessons{2, 3}); // 3 has no tasks: with the one before it
+    CHECK(unlocked_lessons({}, passed_two) == lessons{2, 3}); // 3 has no tasks, so it unlocks with 2
     CHECK(unlocked_lessons({make_access_rule(rule_scope::course, 5, courses::rule_kind::always)}, nobody) ==
           lessons{1, 2, 3, 4});
     CHECK(
@@ -143,14 +143,14 @@ TEST_CASE("which lessons rules unlock, and who gets access when they change")
     CHECK(unlocked_lessons({make_access_rule(rule_scope::lesson, 1, courses::rule_kind::always),
                                make_access_rule(rule_scope::lesson, 2, courses::rule_kind::with_previous)},
               nobody) == lessons{1, 2, 3});
-    // on_pass said of a lesson that nobody can pass is obeyed.
+    // An explicit on_pass applies even to a lesson without tasks, which then stays locked.
     CHECK(unlocked_lessons({make_access_rule(rule_scope::lesson, 3, courses::rule_kind::on_pass)},
               passed_two) == lessons{2});
 
     auto held = student;
     held.lessons[1].unlocks = {{.lesson_id = 2}};
     CHECK(unlocked_lessons({make_access_rule(rule_scope::course, 5, courses::rule_kind::on_pass)}, held) ==
-          lessons{2, 3}); // stays, and takes the next along
+          lessons{2, 3}); // an unlocked lesson stays open, and 3 unlocks with it
     auto closed = student;
     closed.lessons[1].manual = courses::manual_override::locked;
     CHECK(unlocked_lessons({make_access_rule(rule_scope::course, 5, courses::rule_kind::always)}, closed) ==

@@ -18,7 +18,7 @@ struct running_course : course_pages_fixture
 {
     std::string clara = add_member("clara@example.net", "333333333", author_role);
     std::string boris = add_member("boris@example.net", "222222222");
-    test_browser of_boris{gateway, site.port()};
+    test_browser boris_browser{gateway, site.port()};
 
     running_course()
     {
@@ -27,7 +27,7 @@ struct running_course : course_pages_fixture
         gateway.sql(
             "update catalog.lesson_media set subscription_code = 'GROUP1'; update fixture.v_grants set subscription_code = 'GROUP1'");
         REQUIRE(staff_browser.sign_in("clara@example.net", "333333333").status == 303);
-        REQUIRE(of_boris.sign_in("boris@example.net", "222222222").status == 303);
+        REQUIRE(boris_browser.sign_in("boris@example.net", "222222222").status == 303);
         csrf = staff_browser.csrf();
     }
 
@@ -52,7 +52,7 @@ struct running_course : course_pages_fixture
     }
     page_response accept(const std::string& api_key = "right-key")
     {
-        return submit(of_boris, "/course-transfers/5",
+        return submit(boris_browser, "/course-transfers/5",
             {{"stepik_client_id", "right-id"}, {"stepik_client_secret", "right-secret"},
                 {"boomstream_api_key", api_key}});
     }
@@ -127,11 +127,11 @@ TEST_CASE("nobody copies the settings of another author's course, or a co-author
     school.enter_keys();
     school.assign_role(school.boris, R"({"role": "author", "course_id": 7})");
     const auto key = school.create_api_key(school.boris, {"courses"});
-    CHECK_FALSE(school.of_boris.get("/admin/courses/connect?course=7").contains("Course 5"));
-    CHECK(school.connect_copy(school.of_boris).status == 404);
+    CHECK_FALSE(school.boris_browser.get("/admin/courses/connect?course=7").contains("Course 5"));
+    CHECK(school.connect_copy(school.boris_browser).status == 404);
     CHECK(school.call_with_key(key, "PUT", "/v1/courses/7", R"({"copy_from": 5})").status == 404);
     school.assign_role(school.boris, author_role);
-    CHECK(school.connect_copy(school.of_boris).contains("Enter the client ID"));
+    CHECK(school.connect_copy(school.boris_browser).contains("Enter the client ID"));
     CHECK(school
               .call_with_key(key, "PUT", "/v1/courses/7",
                   R"({"copy_from": 5, "stepik_client_id": "a", "stepik_client_secret": "b"})")
@@ -145,7 +145,7 @@ TEST_CASE("an archived course is not listed, keeps its unlocked videos, and resu
     test_browser visitor(school.gateway);
     school.sign_in();
     school.assign_role(school.boris, R"({"role": "support"})");
-    for (auto* other : {&school.browser, &school.of_boris})
+    for (auto* other : {&school.browser, &school.boris_browser})
         CHECK(school.submit(*other, "/admin/courses/5/archive", {{"action", "archive"}}).status == 403);
     REQUIRE(school.submit(school.staff_browser, "/admin/courses/5/archive", {{"action", "archive"}}).status ==
             303);
@@ -191,7 +191,7 @@ TEST_CASE("an archived course reports only what stops its unlocked videos")
     CHECK(reported() == "(none)");
 }
 
-TEST_CASE("a pause is shown to the author with a button that ends it, and to students as what it is")
+TEST_CASE("a paused course offers its author a resume button, and students see a pause and not an outage")
 {
     running_course school;
     school.sign_in();
@@ -203,7 +203,7 @@ TEST_CASE("a pause is shown to the author with a button that ends it, and to stu
     CHECK(home.contains("Your progress will sync when it resumes."));
     CHECK_FALSE(home.contains("Stepik is currently unavailable"));
     CHECK_FALSE(home.contains("Refresh progress"));
-    CHECK(school.of_boris.get("/go/5/501").contains("Your progress will sync when it resumes."));
+    CHECK(school.boris_browser.get("/go/5/501").contains("Your progress will sync when it resumes."));
 
     const auto resume = [&] {
         return school.submit(school.staff_browser, "/admin/courses/5/resume", {{"action", "resume"}});
@@ -224,8 +224,8 @@ TEST_CASE("the lessons of a merged account are shown as unlocking in an archived
     school.gateway.sql(
         "insert into fixture.v_grants (user_id, course_id, lesson_id, subscription_code, state) values ('" +
         school.boris + "', 5, 501, 'SAAAAAAAA', 'pending')");
-    CHECK(school.of_boris.get("/lessons/501").contains("queued"));
-    CHECK(school.of_boris.get("/lessons/504").contains("is archived"));
+    CHECK(school.boris_browser.get("/lessons/501").contains("queued"));
+    CHECK(school.boris_browser.get("/lessons/504").contains("is archived"));
 }
 
 TEST_CASE("a course is transferred only by an open offer, with keys that manage it and see its videos")
@@ -243,7 +243,7 @@ TEST_CASE("a course is transferred only by an open offer, with keys that manage 
     school.sign_in();
     CHECK(school.browser.get("/course-transfers/5").status == 404);
     school.gateway.sql("insert into accounts.team_members values (5, '" + school.anna + "', '{students}')");
-    CHECK_THAT(school.of_boris.get("/course-transfers/5").text,
+    CHECK_THAT(school.boris_browser.get("/course-transfers/5").text,
         Catch::Contains("anna@example.org") && Catch::Contains("<small>Students</small>"));
     CHECK(school.accept("wrong-key").contains("rejected this API key"));
     school.stubs.manages = false;

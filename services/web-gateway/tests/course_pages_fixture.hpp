@@ -34,7 +34,7 @@ public:
     bool is_free = false; // the course is described as in a recorded response to a free course's owner
     bool is_down = false;
     std::vector<std::string> videos{"AAAAAAAA", "BBBBBBBB", "ZZZZZZZZ"}; // of the subscription GROUP1
-    std::map<std::string, std::string> titles;                           // where they have one of their own
+    std::map<std::string, std::string> titles; // by video code; the default is "Video <code>"
 
 private:
     static http::server_settings settings()
@@ -124,7 +124,7 @@ private:
     http::server server_;
 };
 
-// Anna, with whatever role a test gives her, in front of a site that asks these providers.
+// A site that calls these stubs. `staff_browser` is Anna's, with the role that a test gives her in sign_in_as().
 struct course_pages_fixture : classroom
 {
     stub_providers stubs{gateway};
@@ -152,7 +152,7 @@ struct course_pages_fixture : classroom
             form.emplace_back("save_anyway", "on");
         return staff_browser.post("/admin/courses/connect", form);
     }
-    // By the operator's token.
+    // Calls the API with the admin token.
     json_document call_api(const std::string& method, const std::string& target, const std::string& body = {})
     {
         test_browser tool(gateway, site.port());

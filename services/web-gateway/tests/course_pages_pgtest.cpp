@@ -15,14 +15,14 @@ TEST_CASE("an author connects a new course, and each problem has its own message
     CHECK(school.staff_browser.get("/admin/courses/connect?course=7").contains("Connect course 7"));
 
     const auto before = school.gateway.database_snapshot();
-    const auto wrong =
-        school.submit_connect_form("7", "right-id", "wrong-secret", "wrong-key", "GROUP1", true);
+    const auto wrong = school.submit_connect_form(
+        "7", "right-id", "wrong-secret", "wrong-key", "GROUP1", /*is_confirmed=*/true);
     CHECK(wrong.status == 422);
     CHECK(wrong.contains("Stepik rejected this client ID and secret."));
     CHECK(wrong.contains("Boomstream rejected this API key."));
     CHECK(wrong.contains("value=\"right-id\"")); // need not be typed again
     CHECK(wrong.contains("value=\"GROUP1\""));
-    CHECK_FALSE(wrong.contains("wrong-secret")); // secrets are
+    CHECK_FALSE(wrong.contains("wrong-secret")); // secrets are not sent back
     CHECK_FALSE(wrong.contains("wrong-key"));
     CHECK(school.submit_connect_form("7", "right-id", "", "", "")
             .contains("Enter the client ID and client secret"));
@@ -75,7 +75,7 @@ TEST_CASE("an author connects a new course, and each problem has its own message
     CHECK(school.submit_connect_form("7", "other-id", "", "", "")
             .contains("Enter the client ID and client secret"));
     school.stubs.is_down = true;
-    CHECK(school.submit_connect_form("7", "right-id", "", "", "GROUP1", true).status == 303);
+    CHECK(school.submit_connect_form("7", "right-id", "", "", "GROUP1", /*is_confirmed=*/true).status == 303);
 }
 
 TEST_CASE(
@@ -97,7 +97,7 @@ TEST_CASE(
 
     const auto before = school.gateway.database_snapshot();
     for (const auto* course : {"5", "8", "10"}) // an assistant sees the grades, too
-        CHECK(school.submit_connect_form(course, "right-id", "right-secret", "", "", true)
+        CHECK(school.submit_connect_form(course, "right-id", "right-secret", "", "", /*is_confirmed=*/true)
                 .contains("could not confirm that you own this course"));
     school.stubs.manages = true;
     // The stored secret proves nothing.
@@ -106,7 +106,9 @@ TEST_CASE(
         CHECK(school.submit_connect_form(course, "right-id", "right-secret", "", "")
                 .contains("Another author has already connected this course."));
     school.stubs.is_down = true;
-    CHECK(school.submit_connect_form("10", "right-id", "right-secret", "", "", true).status == 422);
+    CHECK(
+        school.submit_connect_form("10", "right-id", "right-secret", "", "", /*is_confirmed=*/true).status ==
+        422);
     CHECK(school.gateway.database_snapshot() == before);
 
     school.stubs.is_down = false;
@@ -358,7 +360,7 @@ TEST_CASE("editing a lesson's video leaves other lessons unchanged")
     CHECK(change({{"lesson", "502"}, {"video-1", ""}}).status == 303); // nobody has it
     CHECK(videos() == "501.1AAAAAAAA 502.2ZZZZZZZZ");
 
-    // Anna has the video of lesson 501, so whatever takes it from her counts her first.
+    // Anna has the video of lesson 501, so each change that would take it from her warns first, with a count.
     const auto kept = school.gateway.database_snapshot();
     const std::string counted = "1 student has this video and will lose it at once.";
     const auto response = change({{"lesson", "501"}, {"choice-1", ""}, {"video-1", ""}});
@@ -597,6 +599,8 @@ TEST_CASE("the form of the keys names the videos that a new default subscription
     CHECK(page.status == 422);
     CHECK(page.contains("is missing from the new subscription: Tasks (DDDDDDDD)"));
     CHECK_FALSE(page.contains("CCCCCCCC")); // it names its own subscription
-    CHECK(school.submit_connect_form("5", "right-id", "right-secret", "right-key", "GROUP1", true).status ==
-          303);
+    CHECK(school
+              .submit_connect_form(
+                  "5", "right-id", "right-secret", "right-key", "GROUP1", /*is_confirmed=*/true)
+              .status == 303);
 }

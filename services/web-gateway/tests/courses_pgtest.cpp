@@ -270,9 +270,9 @@ TEST_CASE("a course reports that it is not synced yet, or has no Boomstream key"
     CHECK(course.at("/provider/problem").find("Boomstream API key") != std::string::npos);
 }
 
-TEST_CASE("the other slices' real views have what is read from them")
+TEST_CASE("the gateway's queries run against the real views of the other slices")
 {
-    running_gateway gateway({}, false);
+    running_gateway gateway({}, /*fake_other_slices=*/false);
     REQUIRE(gateway.call("PUT", "/v1/courses/5", keys_of_course()).status == 201);
     CHECK(gateway.call("GET", "/v1/courses").status == 200);
     CHECK(gateway.call("GET", "/v1/courses/5").status == 200);

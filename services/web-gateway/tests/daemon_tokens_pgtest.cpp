@@ -66,7 +66,7 @@ TEST_CASE("a daemon's token allows only the routes that its slice declares", "[w
     const auto all = school.every_route();
     const auto before = school.gateway.database_snapshot();
     for (const auto& slice : slices::all()) {
-        std::size_t opened = 0;
+        std::size_t allowed_count = 0;
         for (const auto& route : all) {
             if (!is_api_pattern(route.second))
                 continue;
@@ -75,12 +75,12 @@ TEST_CASE("a daemon's token allows only the routes that its slice declares", "[w
                     token_of_daemon(slice.service), route.first, path_for_pattern(route.second), actor);
                 INFO(slice.service << ": " << route.first << " " << route.second << " for '" << actor
                                    << "' -> " << response.status << " " << response.text);
-                const auto is_it = [&](const slices::api_call& call) {
+                const auto declares_route = [&](const slices::api_call& call) {
                     return call.method == route.first && call.path == route.second &&
                            (call.as == slices::acting_as::itself) == actor.empty();
                 };
-                if (std::any_of(slice.calls.begin(), slice.calls.end(), is_it)) {
-                    ++opened;
+                if (std::any_of(slice.calls.begin(), slice.calls.end(), declares_route)) {
+                    ++allowed_count;
                     CHECK(response.status != 401);
                     CHECK(response.status != 403);
                 }
@@ -91,7 +91,7 @@ TEST_CASE("a daemon's token allows only the routes that its slice declares", "[w
             }
         }
         INFO(slice.service << " declares a call that is no route");
-        CHECK(opened == slice.calls.size());
+        CHECK(allowed_count == slice.calls.size());
     }
     CHECK(school.gateway.database_snapshot() == before);
 }

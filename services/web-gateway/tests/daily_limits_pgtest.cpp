@@ -73,9 +73,9 @@ TEST_CASE("stored responses, staff sign-in links and sessions are limited")
     classroom school;
     const auto anna = base::parse_uuid(school.anna).value();
     const auto key = school.create_api_key(school.anna, {"me"});
-    const auto change = [&](const std::string& once) {
+    const auto change = [&](const std::string& idempotency_key) {
         const header_list headers{{"Authorization", "Bearer " + key}, {"Content-Type", "application/json"},
-            {"Idempotency-Key", once}};
+            {"Idempotency-Key", idempotency_key}};
         return test_browser(school.gateway).send("PATCH", "/v1/me", R"({"first_name": "Ann"})", headers);
     };
     CHECK(change("first").status == 200);

@@ -113,7 +113,7 @@ TEST_CASE("the next action is on top, and only the current module is expanded")
     const auto later = school.dashboard(); // the student has gone on
     CHECK(has(course_card_html(later), "Solved 1 of 2 tasks"));
     CHECK(has(course_card_html(later), "href=\"https://stepik.org/lesson/504/step/4\">Solve on Stepik</a>"));
-    CHECK(later.contains("<details id=\"why-5-504\">")); // said on top
+    CHECK(later.contains("<details id=\"why-5-504\">")); // collapsed, because the card on top says it
     CHECK_FALSE(later.contains("Course completed!"));
 
     school.gateway.sql("update fixture.v_lesson_state set passed = true, steps_passed = 2");
@@ -269,7 +269,8 @@ TEST_CASE("the purchase prompt appears once with a shop button, and not for earl
     const auto page = school.dashboard();
     CHECK(has(lesson_html(page, 501), "data-state=\"open\"")); // unlocked lessons stay unlocked
     CHECK(page.contains("<a class=\"button\" href=\"/shop?course=5&amp;lesson=502\">Buy</a>"));
-    CHECK(has(lesson_html(page, 504), "<p class=\"reason\">Buy to unlock the video.</p>")); // behind a tap
+    CHECK(has(lesson_html(page, 504),
+        "<p class=\"reason\">Buy to unlock the video.</p>")); // in the collapsed details
     CHECK(school.browser.get("/lessons/504")
             .contains("<a class=\"button\" href=\"/shop?course=5&amp;lesson=504\">Buy</a>"));
 
@@ -290,7 +291,7 @@ TEST_CASE("a purchased course unlocks fully, and the student begins with its fir
     school.gateway.sql("update fixture.v_lesson_state set steps_passed = 0 where lesson_id = 504");
     const auto page = school.dashboard();
     CHECK(has(course_card_html(page), "action=\"/lessons/501/watch\""));
-    CHECK_FALSE(page.contains("is unlocked (")); // once for each lesson
+    CHECK_FALSE(page.contains("is unlocked (")); // it would be repeated for each lesson
 }
 
 TEST_CASE("passed and watched have marks of their own, and a module counts the check marks that it shows")
@@ -606,7 +607,7 @@ TEST_CASE("students see their own courses and nobody else's")
     CHECK(unknown.contains("Ask a site admin to link your Stepik account."));
     CHECK(own_dashboard(boris)["link"].is_null());
 
-    // What a person opened manually shows a course, too.
+    // A manually unlocked lesson makes its course appear, too.
     school.gateway.sql("update fixture.v_grants set user_id = '" + boris.id + "' where lesson_id = 501");
     const auto page = boris.get("/dashboard");
     CHECK(page.contains("Course 5"));
@@ -699,7 +700,8 @@ TEST_CASE("the dashboard in JSON comes again only when it has changed")
     CHECK(later.header("ETag") != tag);
 }
 
-TEST_CASE("a course that was never read, and a lesson that has left it")
+TEST_CASE(
+    "the dashboard keeps a removed lesson only if it is unlocked, and says when a course is not synced yet")
 {
     classroom school;
     school.gateway.sql("update fixture.v_structure set is_removed = true where lesson_id in (501, 504)");

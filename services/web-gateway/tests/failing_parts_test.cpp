@@ -37,14 +37,15 @@ TEST_CASE("the outside check names each process without a heartbeat, or their co
     CHECK(failing_parts(state) == part_names{"broker", "telegram-bot"});
 }
 
-TEST_CASE("the outside check leaves only a course's problem to a message, and only if that can be sent")
+TEST_CASE("a course's problem fails the outside check only if no operator can be alerted, unlike a server's")
 {
     for (const auto* const kind : {"backup", "backup_proof", "backup_archive"})
-        CHECK(parts_failing_with({kind}, true) == part_names{"backup"});
-    CHECK(parts_failing_with({"disk_low"}, true) == part_names{"disk"});
-    CHECK(parts_failing_with({"emails"}, true) == part_names{"mail"});
+        CHECK(parts_failing_with({kind}, /*can_alert_an_operator=*/true) == part_names{"backup"});
+    CHECK(parts_failing_with({"disk_low"}, /*can_alert_an_operator=*/true) == part_names{"disk"});
+    CHECK(parts_failing_with({"emails"}, /*can_alert_an_operator=*/true) == part_names{"mail"});
     const open_problem rejected_key{.kind = "boomstream", .is_critical_for_operators = true};
-    CHECK(parts_failing_with(rejected_key, true).empty());
-    CHECK(parts_failing_with(rejected_key, false) == part_names{"course"});
-    CHECK(parts_failing_with({"email_budget"}, false).empty()); // a stranger can cause it
+    CHECK(parts_failing_with(rejected_key, /*can_alert_an_operator=*/true).empty());
+    CHECK(parts_failing_with(rejected_key, /*can_alert_an_operator=*/false) == part_names{"course"});
+    CHECK(parts_failing_with({"email_budget"}, /*can_alert_an_operator=*/false)
+            .empty()); // a stranger can cause it
 }

@@ -11,43 +11,43 @@ using namespace std::chrono_literals;
 
 namespace {
 
-fair_queue::limits make_limits(std::size_t of_one, std::size_t at_once)
+fair_queue::limits make_limits(std::size_t per_caller, std::size_t total)
 {
     fair_queue::limits out;
-    out.per_caller = of_one;
-    out.total = at_once;
+    out.per_caller = per_caller;
+    out.total = total;
     out.max_waiting = 30;
     return out;
 }
 
-// Who was served, in this order.
+// Records in `served` the callers in the order of their turns, and in `peak` the most that ran at once.
 struct queue_recorder
 {
-    queue_recorder(const fair_queue::limits& limits) : shared(limits) {}
+    queue_recorder(const fair_queue::limits& limits) : queue(limits) {}
 
     void enqueue(async::task_group& gate, const std::string& key, bool goes_first = false)
     {
         gate.spawn("turn", [this, key, goes_first]() -> async::task<void> {
-            const auto slot = co_await shared.acquire(key, goes_first);
+            const auto slot = co_await queue.acquire(key, goes_first);
             served += key;
-            peak = std::max(peak, ++now);
+            peak = std::max(peak, ++running);
             co_await testkit::yield();
-            --now;
+            --running;
         });
     }
 
-    fair_queue shared;
+    fair_queue queue;
     std::string served;
-    int now = 0;
+    int running = 0;
     int peak = 0;
 };
 
 } // namespace
 
-TEST_CASE("a caller who asks thirty times at once keeps others waiting for one turn")
+TEST_CASE("a caller with twenty requests at once keeps others waiting for one turn only")
 {
     boost::asio::io_context loop{1};
-    queue_recorder recorder(make_limits(2, 2));
+    queue_recorder recorder(make_limits(/*per_caller=*/2, /*total=*/2));
     async::task_group gate(loop.get_executor());
     auto all = [&]() -> async::task<void> {
         for (int i = 0; i < 20; ++i)
@@ -55,8 +55,8 @@ TEST_CASE("a caller who asks thirty times at once keeps others waiting for one t
         co_await testkit::yield();
         recorder.enqueue(gate, "b");
         recorder.enqueue(gate, "c");
-        recorder.enqueue(gate, "k", true);
-        co_await gate.close(false);
+        recorder.enqueue(gate, "k", /*goes_first=*/true);
+        co_await gate.close(/*cancel=*/false);
     };
     testkit::run(loop, all);
     CHECK(recorder.served.size() == 23);
@@ -69,12 +69,12 @@ TEST_CASE("a caller who asks thirty times at once keeps others waiting for one t
 TEST_CASE("without a global limit, only requests of the same caller wait for each other")
 {
     boost::asio::io_context loop{1};
-    queue_recorder recorder(make_limits(1, 0));
+    queue_recorder recorder(make_limits(/*per_caller=*/1, /*total=*/0));
     async::task_group gate(loop.get_executor());
     auto all = [&]() -> async::task<void> {
         for (const auto* key : {"a", "a", "a", "b", "c"})
             recorder.enqueue(gate, key);
-        co_await gate.close(false);
+        co_await gate.close(/*cancel=*/false);
     };
     testkit::run(loop, all);
     CHECK(recorder.served == "abcaa");
@@ -84,23 +84,23 @@ TEST_CASE("without a global limit, only requests of the same caller wait for eac
 TEST_CASE("a timeout or a full queue asks the caller to retry, and leaks no permit")
 {
     boost::asio::io_context loop{1};
-    auto limits = make_limits(1, 1);
+    auto limits = make_limits(/*per_caller=*/1, /*total=*/1);
     limits.max_waiting = 1;
     limits.wait_timeout = 0s;
-    fair_queue shared(limits);
+    fair_queue queue(limits);
     auto all = [&]() -> async::task<void> {
         {
-            const auto held = co_await shared.acquire("a");
+            const auto held = co_await queue.acquire("a");
             bool is_busy = false;
             try {
-                const auto never = co_await shared.acquire("a");
+                const auto never = co_await queue.acquire("a");
             }
             catch (const async::busy&) {
                 is_busy = true;
             }
             CHECK(is_busy);
         }
-        const auto again = co_await shared.acquire("a");
+        const auto again = co_await queue.acquire("a");
     };
     testkit::run(loop, all);
 }

@@ -35,9 +35,9 @@ public:
     explicit fake_daemon(async::executor ex);
 
     std::vector<received_request> received;
-    responder next; // to each request; at first a text for all
+    responder next; // answers each request; the default answers 200 with "at home"
 
-    // With a route for everybody that a slice.json can name.
+    // The daemon has a route for each audience that a slice.json can name.
     upstream_daemon daemon_config() const;
 
     int port() const { return server_.port(); }

@@ -21,8 +21,8 @@ inline const std::string bot_token = "123456:test-token";
 
 inline const token_signer& provider_signer(int number)
 {
-    static const token_signer first("key-1", false);
-    static const token_signer second("key-2", true);
+    static const token_signer first("key-1", /*is_rsa=*/false);
+    static const token_signer second("key-2", /*is_rsa=*/true);
     return number == 1 ? first : second;
 }
 
@@ -52,10 +52,10 @@ public:
 
     std::string url;
     std::map<std::string, nlohmann::json> people;            // claims beyond those of every token
-    std::map<std::int64_t, std::vector<std::string>> emails; // at Stepik, by ID: all verified, the last first
+    std::map<std::int64_t, std::vector<std::string>> emails; // verified addresses, by Stepik ID
     std::map<std::int64_t, std::vector<std::int64_t>> enrolled_in;
     std::string nonce; // of the sign-in under way
-    int key = 1;
+    int key = 1;       // which provider_signer() signs the tokens
     int keys_read = 0;
     bool is_down = false;
 

@@ -16,7 +16,7 @@ namespace coursegate::web_gateway::tests {
 
 struct authenticator
 {
-    // By the key on the page that offers it.
+    // Reads the secret key from the setup page.
     explicit authenticator(const page_response& page)
     {
         const std::string before = "<code id=\"key\">";

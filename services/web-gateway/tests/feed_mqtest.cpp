@@ -106,16 +106,17 @@ TEST_CASE("dead letters are searched by cause, time, course and student, and red
     dead_letters parked(broker.settings(), threads);
     CHECK(dead_letters::is_known_queue("web-gateway.event-log"));
     CHECK_FALSE(dead_letters::is_known_queue("web-gateway.event-log.dead"));
-    std::vector<std::string> back; // the ids of those that came again
+    std::vector<std::string> redriven_ids; // the last digit of each ID
     events::subscriptions subscriptions;
     subscriptions.on_any("web-gateway.event-log", "test.on_any",
         [&](events::message_context& context) -> async::task<events::verdict> {
-            back.push_back(context.message_id().substr(35));
+            redriven_ids.push_back(context.message_id().substr(35));
             co_return events::verdict::ack();
         });
     amqp::consumer consumer(loop.get_executor(), broker.settings(), topology, subscriptions, publisher);
     const auto came_back = [&](std::size_t count) -> async::task<void> {
-        const bool all = co_await testkit::eventually_async(20s, [&] { return back.size() == count; });
+        const bool all =
+            co_await testkit::eventually_async(20s, [&] { return redriven_ids.size() == count; });
         CHECK(all);
     };
     auto run = [&]() -> async::task<void> {
@@ -123,7 +124,7 @@ TEST_CASE("dead letters are searched by cause, time, course and student, and red
         co_await consumer.start();
         const auto nothing = co_await parked.list();
         CHECK(nothing.empty());
-        const auto put_aside = [&](int number, const std::string& reason) -> async::task<void> {
+        const auto add_dead_letter = [&](int number, const std::string& reason) -> async::task<void> {
             amqp::copy copy;
             copy.queue = broker.settings().prefix + ".web-gateway.event-log.dead";
             auto event = lesson_passed_event(number);
@@ -139,10 +140,10 @@ TEST_CASE("dead letters are searched by cause, time, course and student, and red
         const std::string first_cause = "a lesson is missing";
         const std::string second_cause = "retry limit reached (8): it broke";
         for (const int number : {1, 2, 3, 4})
-            co_await put_aside(number, first_cause);
+            co_await add_dead_letter(number, first_cause);
         for (const int number : {5, 6})
-            co_await put_aside(number, second_cause);
-        // RabbitMQ says 0 of a queue that is too busy to answer.
+            co_await add_dead_letter(number, second_cause);
+        // RabbitMQ reports 0 messages for a queue that is too busy to answer, so ask until it reports all six.
         auto queues = co_await parked.list();
         const auto until = std::chrono::steady_clock::now() + 30s;
         while ((queues.empty() || queues[0].second != 6) && std::chrono::steady_clock::now() < until)
@@ -151,6 +152,7 @@ TEST_CASE("dead letters are searched by cause, time, course and student, and red
         CHECK(queues[0].first == "web-gateway.event-log");
         CHECK(queues[0].second == 6);
         const std::string queue = "web-gateway.event-log";
+        // `expected`: the last digit of each message's ID.
         const auto find = [&](std::string expected, dead_letter_filter filter) -> async::task<void> {
             const auto found = co_await parked.search(queue, filter);
             std::string ids;
@@ -159,26 +161,26 @@ TEST_CASE("dead letters are searched by cause, time, course and student, and red
             CHECK(ids == expected);
         };
         const dead_letter_filter all;
-        dead_letter_filter which;
-        co_await find("123456", which);
-        which.cause = "it broke"; // a part of it
-        co_await find("56", which);
-        which = {};
-        which.from = base::parse_iso8601("2026-01-02T03:04:02Z").value();
-        which.to = base::parse_iso8601("2026-01-02T03:04:04Z").value();
-        co_await find("23", which);
-        which = {};
-        which.course_id = 5;
-        which.people = std::set<std::string>{"900"};
-        co_await find("123456", which);
-        which.people = std::set<std::string>{"901"};
-        co_await find("", which);
-        which = {};
-        which.courses = std::set<std::int64_t>{6}; // another author's
-        co_await find("", which);
-        which = {};
-        which.ids = {numbered_uuid(2)};
-        const auto result = co_await parked.search(queue, which);
+        dead_letter_filter criteria;
+        co_await find("123456", criteria);
+        criteria.cause = "it broke"; // a part of it
+        co_await find("56", criteria);
+        criteria = {};
+        criteria.from = base::parse_iso8601("2026-01-02T03:04:02Z").value();
+        criteria.to = base::parse_iso8601("2026-01-02T03:04:04Z").value();
+        co_await find("23", criteria);
+        criteria = {};
+        criteria.course_id = 5;
+        criteria.people = std::set<std::string>{"900"};
+        co_await find("123456", criteria);
+        criteria.people = std::set<std::string>{"901"};
+        co_await find("", criteria);
+        criteria = {};
+        criteria.courses = std::set<std::int64_t>{6}; // another author's
+        co_await find("", criteria);
+        criteria = {};
+        criteria.ids = {numbered_uuid(2)};
+        const auto result = co_await parked.search(queue, criteria);
         REQUIRE(result.messages.size() == 1);
         CHECK(result.messages[0].reason == first_cause);
         CHECK(result.messages[0].error == "it broke");
@@ -201,8 +203,8 @@ TEST_CASE("dead letters are searched by cause, time, course and student, and red
         co_await publisher.stop();
     };
     testkit::run(loop, run, 60s);
-    std::sort(back.begin(), back.end());
-    CHECK(back == std::vector<std::string>{"2", "3", "4", "5", "6"});
+    std::sort(redriven_ids.begin(), redriven_ids.end());
+    CHECK(redriven_ids == std::vector<std::string>{"2", "3", "4", "5", "6"});
 }
 
 TEST_CASE("the feed receives every event except a daemon's internal work messages")

@@ -41,8 +41,8 @@ struct feed_fixture : testkit::database
         testkit::run(loop, [this]() -> async::task<void> { co_await pool.stop(); });
     }
 
-    // All at once, as a consumer with that prefetch does. One word per message: ack, dead_letter, or what was
-    // thrown.
+    // Handles all messages concurrently, as a consumer does with its prefetch. Returns for each "ack",
+    // "dead_letter <reason>" or "dependency_down".
     std::vector<std::string> deliver(const std::vector<events::envelope>& messages)
     {
         std::vector<std::string> out(messages.size());
@@ -60,7 +60,7 @@ struct feed_fixture : testkit::database
                         out[i] = "dependency_down";
                     }
                 });
-            co_await gate.close(false);
+            co_await gate.close(/*cancel=*/false);
         };
         testkit::run(loop, all);
         return out;
@@ -161,7 +161,7 @@ TEST_CASE("one event that the database rejects does not fail its batch")
                     outcomes[static_cast<std::size_t>(i)] = "refused";
                 }
             });
-        co_await gate.close(false);
+        co_await gate.close(/*cancel=*/false);
     };
     testkit::run(fixture.loop, all);
     CHECK(outcomes == std::vector<std::string>{"ack", "refused", "ack"});

@@ -200,7 +200,7 @@ TEST_CASE("a stream from before a database restore receives new events")
         auto received = co_await stream.next_event(100ms);
         CHECK_FALSE(received);
         for (int lesson = 1; !received && lesson <= 20; ++lesson)
-        { // it may not have looked yet where the log ends
+        { // the stream may not have found the log's end yet
             co_await append_event(gateway, pass_event_of(5, lesson));
             received = co_await stream.next_event(1s);
         }
@@ -371,7 +371,7 @@ TEST_CASE("a stream starts at a time of the past when asked to")
         co_await append_event(gateway, pass_event_of(5, 2));
         gateway.sql("update accounts.event_log set recorded_at = '2026-01-01' where lesson_id = 1;"
                     "update accounts.event_log set recorded_at = '2026-01-03' where lesson_id = 2");
-        // While a transaction runs that is older, also another test's, it may be one that commits late.
+        // Wait for all older transactions, also those of other tests: the stream would allow for their late commit.
         co_await testkit::eventually_async(20s, [&] {
             return gateway.query_value(
                        "select count(*) from accounts.event_log where xid >= pg_snapshot_xmin(pg_current_snapshot())") ==
@@ -408,7 +408,7 @@ TEST_CASE("a stream from a time of the past does not skip a transaction that com
     gateway.run(watch);
 }
 
-TEST_CASE("a reader that is too slow is cut and resumes where it was")
+TEST_CASE("a reader that is too slow is marked as overflowed, and its buffer is freed")
 {
     running_gateway gateway;
     auto watch = [&]() -> async::task<void> {
@@ -436,7 +436,7 @@ TEST_CASE("a stream goes on after the database was down")
         sse_client stream(gateway.executor(), gateway.port());
         co_await stream.open("/v1/grants/stream", with_token);
         co_await testkit::eventually_async(20s, [&] { return gateway.feed().follower_count() == 1; });
-        gateway.cut_connections(false);
+        gateway.cut_connections(/*shut_out=*/false);
         std::exception_ptr failure;
         try {
             co_await append_event(gateway, pass_event_of(5, 1));

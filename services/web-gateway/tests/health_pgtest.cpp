@@ -5,7 +5,7 @@ using namespace coursegate::web_gateway::tests;
 
 namespace {
 
-// Anna's grants of 502 and 504 failed, one is tried again by itself.
+// Anna's grants of 502 and 504 have failed. That of 502 is retried automatically.
 struct failed_grants_fixture : classroom
 {
     failed_grants_fixture()
@@ -45,7 +45,7 @@ TEST_CASE("failed grants are grouped by cause, with the affected students")
     CHECK(page.contains("user &lt;not&gt; found"));
     CHECK_FALSE(page.contains("<not>"));
     CHECK(page.contains("1 video could not be unlocked and will not be retried automatically."));
-    CHECK(page.contains("1 video, 1 person waiting")); // and one that is
+    CHECK(page.contains("1 video, 1 person waiting")); // the grant that will be retried
     CHECK(page.contains("next retry"));
     CHECK(page.contains("Missing in Boomstream: 3; unexpected: 1; expiring too early: 2."));
     CHECK(page.contains("Earned videos that are ready: "));
@@ -142,7 +142,7 @@ TEST_CASE("the device limit is shown to the student and staff, and one button ra
     school.sign_in();
     const auto lesson = school.browser.get("/lessons/501?course=5");
     CHECK(lesson.contains("It plays only on devices you have already used"));
-    CHECK(lesson.contains("Watch")); // there it still does
+    CHECK(lesson.contains("Watch")); // the video still plays on those devices
     const auto key = school.create_api_key(school.anna, {"me", "read", "grants"});
     CHECK(has(school.call_with_key(key, "GET", "/v1/me/lessons/501?course=5").at("/sentence"),
         "reached the device limit"));

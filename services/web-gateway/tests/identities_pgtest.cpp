@@ -51,7 +51,7 @@ TEST_CASE("the sign-in page offers each provider, and each redirect carries the 
             .starts_with(
                 fixture.stubs.url + "/oauth2/authorize/?response_type=code&client_id=stepik-client&"));
     fixture.stubs.is_down = true;
-    CHECK(fixture.new_browser().get("/login/google").status == 303); // the addresses are known
+    CHECK(fixture.new_browser().get("/login/google").status == 303); // the discovery document is cached
 }
 
 TEST_CASE("linking Stepik needs both accounts, enables sign-in with it, and publishes an event for grants")
@@ -138,17 +138,17 @@ TEST_CASE("a sign-in callback works once, in the same browser, within ten minute
         return "/login/stepik/callback?state=" +
                http::query::parse(location.substr(location.find('?') + 1)).get("state").value_or("");
     };
-    auto no = copy.get(begin() + "&error=access_denied");
-    CHECK(no.status == 403);
-    CHECK(no.contains("Sign-in with Stepik was cancelled"));
+    auto refusal = copy.get(begin() + "&error=access_denied");
+    CHECK(refusal.status == 403);
+    CHECK(refusal.contains("Sign-in with Stepik was cancelled"));
     CHECK(copy.get(begin() + "&code=bad").status == 403);
     CHECK(copy.get(begin() + "&code=13").status == 403);
     CHECK(copy.get(begin()).status == 502);
     const auto target = begin();
     fixture.stubs.is_down = true;
-    no = copy.get(target + "&code=777");
-    CHECK(no.status == 502);
-    CHECK(no.contains("Stepik is not responding"));
+    refusal = copy.get(target + "&code=777");
+    CHECK(refusal.status == 502);
+    CHECK(refusal.contains("Stepik is not responding"));
     CHECK_FALSE(copy.is_signed_in());
 }
 
@@ -162,9 +162,9 @@ TEST_CASE("another user's identity cannot be linked, and nothing changes")
     auto browser = fixture.new_browser();
     browser.sign_in("anna@example.org", "123456789");
     auto before = fixture.gateway.database_snapshot();
-    const auto no = fixture.link("stepik", browser, "777");
-    CHECK(no.status == 409);
-    CHECK(no.contains("linked to another user"));
+    const auto refusal = fixture.link("stepik", browser, "777");
+    CHECK(refusal.status == 409);
+    CHECK(refusal.contains("linked to another user"));
     CHECK(fixture.gateway.database_snapshot() == before);
 
     CHECK(fixture.link("stepik", browser, "778").status == 303);
@@ -197,9 +197,9 @@ TEST_CASE("the last sign-in method cannot be removed")
     browser.sign_in("anna@example.org", "123456789");
     fixture.link("stepik", browser, "777");
     const auto before = fixture.gateway.database_snapshot();
-    const auto no = fixture.unlink("stepik", browser);
-    CHECK(no.status == 409);
-    CHECK(no.contains("Stepik is your only sign-in method"));
+    const auto refusal = fixture.unlink("stepik", browser);
+    CHECK(refusal.status == 409);
+    CHECK(refusal.contains("Stepik is your only sign-in method"));
     CHECK(fixture.gateway.database_snapshot() == before);
     // Another linked account counts if its provider is enabled.
     fixture.gateway.sql("update accounts.users set google_sub = 'g-anna'");
@@ -245,10 +245,10 @@ TEST_CASE("Google signs in a linked user, guides a user with a known email, and 
     CHECK(last.contains("Google is your only sign-in method"));
     const auto vera =
         fixture.gateway.query_value("select id from accounts.users where google_sub is not null");
-    // Needs none.
+    // A user with her own sign-in method gets no access code.
     CHECK_FALSE(fixture.gateway.call("POST", "/v1/users/" + vera + "/rotate-code", "{}").has("/boom_code"));
 
-    // By the account there, whatever its email is now.
+    // The Google subject identifies the user, even after the email has changed there.
     fixture.stubs.people["vera"]["email"] = "anna@example.org";
     auto phone = fixture.new_browser();
     CHECK(fixture.sign_in("google", phone, "vera").status == 303);

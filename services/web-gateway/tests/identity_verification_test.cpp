@@ -22,13 +22,13 @@ namespace {
 
 const token_signer& rsa_signer()
 {
-    static const token_signer signer("rsa-1", true);
+    static const token_signer signer("rsa-1", /*is_rsa=*/true);
     return signer;
 }
 
 const token_signer& ec_signer()
 {
-    static const token_signer signer("ec-1", false);
+    static const token_signer signer("ec-1", /*is_rsa=*/false);
     return signer;
 }
 
@@ -150,7 +150,7 @@ TEST_CASE("a token that proves nothing is rejected")
           not_genuine);
     CHECK(verification_result(keys, rsa_signer().sign_token(claims, {{"crit", {"exp"}}})) == not_genuine);
     CHECK(verification_result(keys, rsa_signer().sign_token(claims, {{"kid", "rsa-2"}})) == unknown_key);
-    const token_signer unknown_signer("rsa-1", true);
+    const token_signer unknown_signer("rsa-1", /*is_rsa=*/true);
     CHECK(verification_result(keys, unknown_signer.sign_token(claims)) == not_genuine);
 
     const auto head = good.substr(0, good.find('.'));
@@ -269,7 +269,7 @@ TEST_CASE("a signed token is valid only for this client, this sign-in and the cu
     CHECK(validate_claims(claims, google, noon).empty());
 }
 
-TEST_CASE("keys are kept as long as their provider says, within reason")
+TEST_CASE("keys are cached as long as their provider says, from a minute to a day")
 {
     const auto kept = [](const char* reported) {
         http::headers h;

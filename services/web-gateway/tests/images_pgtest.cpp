@@ -27,7 +27,7 @@ struct poster_fixture : classroom
                     "', 5, 'AAAAAAAA', 'one'), ('" + poster_of_504 + "', 5, 'DDDDDDDD', 'four')");
     }
 
-    // Returns the resume position that the player receives.
+    // Sends a heartbeat, in seconds. Returns the resume position that the player receives, or the status of an error.
     std::string report_playback(const std::string& frame, int played, int position, int length = 760)
     {
         json_document out;
@@ -203,10 +203,10 @@ TEST_CASE("every page has the school's name, logo and color, with readable contr
     CHECK(page.contains("href=\"/school/ffd166.css\""));
     const auto at = page.text.find("src=\"/school/");
     REQUIRE(at != std::string::npos);
-    const auto mark = school.browser.get(page.text.substr(at + 5, 8 + 36 + 4));
-    CHECK(mark.status == 200);
-    CHECK(mark.header("Content-Type") == "image/png");
-    CHECK(images::decode(mark.text, {400, 400, 0})->width == 256);
+    const auto logo = school.browser.get(page.text.substr(at + 5, 8 + 36 + 4));
+    CHECK(logo.status == 200);
+    CHECK(logo.header("Content-Type") == "image/png");
+    CHECK(images::decode(logo.text, {400, 400, 0})->width == 256);
     const auto colours = school.browser.get("/school/ffd166.css");
     CHECK(colours.header("Content-Type").starts_with("text/css"));
     CHECK(colours.contains("--school:#ffd166"));

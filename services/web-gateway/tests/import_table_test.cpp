@@ -96,7 +96,8 @@ TEST_CASE("columns of forms, platforms and spreadsheets are recognized, as are e
     struct example
     {
         const char* table;
-        const char* first; // "email first_name/last_name stepik phone" of the first student
+        const char*
+            first; // the first row as "email first_name/last_name stepik phone"; no ID is 0, no phone is -
     };
     const auto sample = GENERATE(Catch::Generators::values<example>({
         {"Отметка времени,Адрес электронной почты,Имя\n2026/01/02 3:04:05,a@example.org,Анна\n",
@@ -216,7 +217,7 @@ TEST_CASE("ambiguous email columns are reported, and none is chosen")
         parse_student_table("Имя;Почта родителя\nАнна;mum@example.org\n"), Catch::Contains("Почта родителя"));
 }
 
-TEST_CASE("no optional cell costs its row")
+TEST_CASE("invalid optional cells give a warning, and the row is kept")
 {
     const auto bad = GENERATE(std::string(300, '7'), "1" + std::string(300, 'x'));
     const std::string fields = "first_name,last_name,stepik_user_id,boom_code,locale,phone";

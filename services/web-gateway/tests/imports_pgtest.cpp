@@ -40,7 +40,7 @@ struct imports_fixture : classroom
             {{"Content-Type", "multipart/form-data; boundary=edge"}});
     }
 
-    // Its page.
+    // Uploads the table, and returns the path of its preview page.
     std::string preview(const std::string& table)
     {
         const auto done = upload(author, table, author.csrf());
@@ -145,7 +145,7 @@ TEST_CASE("an import brings phone numbers along, and leaves out one that an earl
     school.process_all();
     const auto result = school.author.get(path + "/csv").text;
     CHECK(result.find(text) != result.npos);
-    CHECK(result.find(text) == result.rfind(text)); // of Olga alone
+    CHECK(result.find(text) == result.rfind(text)); // only Olga's row has it
     CHECK(school.gateway.query_value("select phone from accounts.users where email = 'nina@example.org'") ==
           "79161234567");
     CHECK(school.gateway.count_rows("accounts.users where phone = '380501234567'") == 2);
@@ -287,12 +287,12 @@ TEST_CASE("an API client uploads an import, previews its rows and starts it")
     const auto key = school.create_api_key(school.clara, {"read", "people"});
     const nlohmann::json upload{{"table", mixed_csv}, {"file_name", "group 7.csv"}};
     const auto users = school.count_users();
-    const auto looked = school.call_with_key(key, "POST", "/v1/imports", upload.dump());
-    REQUIRE(looked.status == 201);
+    const auto previewed = school.call_with_key(key, "POST", "/v1/imports", upload.dump());
+    REQUIRE(previewed.status == 201);
     CHECK(school.count_users() == users);
-    CHECK(looked.at("/new") == "4");
-    CHECK(looked.at("/refused") == "2");
-    const auto path = "/v1/imports/" + looked.at("/import_id");
+    CHECK(previewed.at("/new") == "4");
+    CHECK(previewed.at("/refused") == "2");
+    const auto path = "/v1/imports/" + previewed.at("/import_id");
     const auto bad = school.call_with_key(key, "GET", path + "/rows?outcome=refused&limit=1");
     CHECK(bad.pluck("/rows", "line") == std::vector<std::string>{"4"});
     CHECK(bad.pluck("/rows", "error") == std::vector<std::string>{"invalid_value"});
@@ -321,7 +321,7 @@ TEST_CASE("an API client uploads an import, previews its rows and starts it")
     const auto torn = school.call_with_key(
         key, "POST", "/v1/imports", R"({"table": "email\n\"a@example.org\nb@example.org"})");
     CHECK(torn.at("/new") == "2"); // an unclosed quote loses no rows
-    // Nobody else's, and nobody's.
+    // Another user cannot read the import, and the admin token needs X-Actor to name an owner.
     school.add_member("emil@example.net", "555555555", R"({"role": "admin"})");
     const auto emils = school.create_api_key(
         school.gateway.query_value("select id from accounts.users where email = 'emil@example.net'"),
@@ -398,7 +398,7 @@ TEST_CASE("two gateways at one import share it")
         async::task_group gate(school.gateway.executor());
         for (int i = 0; i < 2; ++i)
             gate.spawn("slices", run_once);
-        co_await gate.close(false);
+        co_await gate.close(/*cancel=*/false);
     };
     school.gateway.run(both);
     CHECK(school.count_users() == users + 60);

@@ -14,7 +14,7 @@ struct json_document
     // "null", "[1,2]"). "(nothing)" where there is none.
     std::string at(const std::string& pointer) const;
     std::size_t size(const std::string& pointer) const; // of a list or object; 0 where there is none
-    // That member of each object of a list: all("/users", "id").
+    // That member of each object of a list: pluck("/users", "id").
     std::vector<std::string> pluck(const std::string& list, const std::string& member) const;
     bool has(const std::string& pointer) const;
 };

@@ -98,7 +98,7 @@ TEST_CASE("the main action is the next lesson, unless the lesson itself is locke
     CHECK((page.contains("<small>Lesson 3") && !page.contains("Lesson 3 of")));
     REQUIRE(page.contains(solve_next));
     CHECK(page.text.find("<a class=\"button\"") == page.text.rfind("<a class=\"button\""));
-    // Nothing is to be done there.
+    // "Next" skips the lessons without a video.
     school.gateway.sql("delete from catalog.lesson_media where lesson_id in (502, 503)");
     CHECK(school.browser.get("/lessons/501").contains("rel=\"next\" href=\"/lessons/504?course=5\""));
 }
@@ -225,7 +225,7 @@ TEST_CASE("a form that is posted into the frame leads to the player at once, wit
     CHECK(post('b', iframe_headers, school.browser.csrf()).contains("no longer have access to this video"));
 }
 
-TEST_CASE("a link is for a frame, for a minute, and for the session that asked")
+TEST_CASE("a play link works only in an iframe, for a minute, and in the session that requested it")
 {
     classroom school;
     school.sign_in();
@@ -282,7 +282,7 @@ TEST_CASE("a locked video never plays")
         school.browser.post("/lessons/504/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "1"}});
     CHECK(refused.status == 303);
     CHECK(refused.header("Location") == "/lessons/504?course=5"); // where it says why
-    // Asked for, not confirmed.
+    // The grant of 502 is requested, but not confirmed.
     school.browser.post("/lessons/502/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "1"}});
     school.browser.post("/lessons/501/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "7"}});
     CHECK(school.browser.post("/lessons/501/watch", {{"csrf", "guessed"}, {"course", "5"}, {"part", "1"}})
@@ -295,13 +295,13 @@ TEST_CASE("a locked video never plays")
         404);
     CHECK(school.gateway.database_snapshot() == before);
 
-    // One part's grant is another subscription's.
+    // A grant in another subscription does not play the video.
     school.gateway.sql("update fixture.v_grants set subscription_code = 'OTHER' where lesson_id = 501");
     school.browser.post("/lessons/501/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "1"}});
     CHECK(school.gateway.database_snapshot() == before);
     school.gateway.sql("update fixture.v_grants set subscription_code = 'SAAAAAAAA' where lesson_id = 501");
 
-    // Closed in the minute between.
+    // The grant is revoked between the issue of a link and its use.
     const auto link = click_watch(school.browser);
     school.gateway.sql(
         "update fixture.v_grants set state = 'revoked', revoked_at = now(), revoked_by = 'author',"
@@ -385,7 +385,7 @@ TEST_CASE("the student finds the code for the player on the lesson's page, and n
     CHECK(reported.at("/state") == "open");
     CHECK_FALSE((has(reported.text, "731904652") || has(reported.text, "731-904-652")));
 
-    // Another one is there from the next page on.
+    // A new code applies at once, even to a link that was issued before.
     const auto link = click_watch(school.browser);
     school.set_boomstream_code("845120367", "SAAAAAAAA");
     CHECK(school.browser.get(link, iframe_headers).header("Location") ==
@@ -401,7 +401,7 @@ TEST_CASE("a locked lesson gives the same explanation as GET /v1/access-explanat
 {
     classroom school;
     school.sign_in();
-    // The page waits with the reader.
+    // The page updates itself only while the lesson is being unlocked.
     CHECK(school.browser.get("/lessons/502").contains("data-updating=\"true\""));
     CHECK(school.browser.get("/lessons/504").contains("data-updating=\"false\""));
     for (const int lesson : {502, 504}) {
@@ -418,7 +418,7 @@ TEST_CASE("a locked lesson gives the same explanation as GET /v1/access-explanat
     CHECK(tasks.contains("<dt>Progress synced from Stepik</dt><dd>3 minutes ago</dd>"));
 }
 
-TEST_CASE("a lesson that was closed does not say when it was asked for")
+TEST_CASE("a revoked lesson does not show when its video was requested")
 {
     classroom school;
     school.sign_in();

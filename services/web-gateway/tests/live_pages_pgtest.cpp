@@ -46,9 +46,9 @@ struct live_page_fixture : classroom
     }
 
     // The first page of a process starts the log follower. Nothing has changed meanwhile, so the page is not notified.
-    async::task<void> open_quiet_stream(sse_client& stream, std::string path, std::string shown)
+    async::task<void> open_quiet_stream(sse_client& stream, std::string path, std::string credentials)
     {
-        const auto status = co_await stream.open(path, shown);
+        const auto status = co_await stream.open(path, credentials);
         CHECK(status == "HTTP/1.1 200 OK");
         const bool is_followed =
             co_await testkit::eventually_async(20s, [&] { return gateway.feed().follower_count() == 1; });
@@ -65,12 +65,12 @@ TEST_CASE("a page is notified only of changes for its own user")
     const bool is_program = GENERATE(false, true);
     live_page_fixture school;
     const std::string path = is_program ? "/v1/me/stream" : "/dashboard/updates";
-    const auto shown = is_program
-                           ? "Authorization: Bearer " + school.create_api_key(school.anna, {"me"}) + "\r\n"
-                           : school.cookie_header();
+    const auto credentials =
+        is_program ? "Authorization: Bearer " + school.create_api_key(school.anna, {"me"}) + "\r\n"
+                   : school.cookie_header();
     auto watch = [&]() -> async::task<void> {
         sse_client stream(school.gateway.executor(), school.gateway.port());
-        co_await school.open_quiet_stream(stream, path, shown);
+        co_await school.open_quiet_stream(stream, path, credentials);
         co_await school.log_event(live_page_fixture::passed_event(901));
         const auto of_another = co_await stream.next_event(300ms);
         CHECK_FALSE(of_another);
@@ -104,7 +104,7 @@ TEST_CASE("a reconnecting page is notified at once, but only if it missed a chan
         sse_client other(school.gateway.executor(), school.gateway.port()); // the log is followed already
         co_await school.open_quiet_stream(other, "/dashboard/updates", school.cookie_header());
         co_await school.log_event(live_page_fixture::passed_event(900));
-        const auto live = co_await other.next_event(20s); // it is not in progress any more
+        const auto live = co_await other.next_event(20s); // the event has been delivered
         REQUIRE(live);
         school.gateway.sql("update accounts.event_log set recorded_at = now() - interval '1 minute'");
         sse_client back(school.gateway.executor(), school.gateway.port());

@@ -86,6 +86,7 @@ TEST_CASE_METHOD(flooded_site, "after a flood of every route, a known student's 
     for (const auto& path : routes_with_any_address)
         for (int i = 0; i < 20; ++i)
             request_email(path, fmt::format("victim{}@example.org", i));
+    // One term for each of routes_with_any_address.
     CHECK(gateway.count_rows("accounts.mail_queue") == 20 + 12 + 10 + 20);
     send_all_that_may_go();
     CHECK(server.emails().size() == 6);

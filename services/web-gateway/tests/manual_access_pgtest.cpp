@@ -62,7 +62,7 @@ TEST_CASE("an internal note never appears in the student's pages, API responses 
     author_fixture school;
     school.sign_in();
     const auto key = school.create_api_key(school.anna, {"me"});
-    const auto reported = [&](const std::string& text) {
+    const auto paths_showing = [&](const std::string& text) {
         std::vector<std::string> out;
         for (const auto* path : {"/dashboard", "/lessons/501?course=5", "/profile/export"})
             if (school.browser.get(path).contains(text))
@@ -76,8 +76,8 @@ TEST_CASE("an internal note never appears in the student's pages, API responses 
                 .post(school.student_path("/lessons"), school.action_form("close", {{"lesson-501", "on"}}))
                 .status == 303);
     school.publish_closed(501);
-    CHECK(reported("cheated") == std::vector<std::string>());
-    CHECK(reported("clara@example.net") == std::vector<std::string>());
+    CHECK(paths_showing("cheated") == std::vector<std::string>());
+    CHECK(paths_showing("clara@example.net") == std::vector<std::string>());
     CHECK(school.browser.get("/lessons/501?course=5").contains("The video for “Hello” is locked."));
     CHECK(school.clara.get(school.student_path()).contains("Locked by clara@example.net: cheated, no trust"));
     const auto explanation =
@@ -85,7 +85,7 @@ TEST_CASE("an internal note never appears in the student's pages, API responses 
     CHECK(explanation.at("/trail/decision/staff_reason") == "cheated, no trust");
     CHECK_FALSE(has(explanation.at("/student"), "cheated"));
 
-    // What was written for the student is.
+    // A message for the student appears in all six places.
     school.gateway.sql("delete from fixture.v_requests; delete from fixture.v_lesson_decision");
     REQUIRE(school.clara
                 .post(school.student_path("/lessons"),
@@ -93,8 +93,8 @@ TEST_CASE("an internal note never appears in the student's pages, API responses 
                         "close", {{"lesson-501", "on"}, {"message_to_student", " Please write to me "}}))
                 .status == 303);
     school.publish_closed(501);
-    CHECK(reported("cheated") == std::vector<std::string>());
-    CHECK(reported("Please write to me").size() == 6);
+    CHECK(paths_showing("cheated") == std::vector<std::string>());
+    CHECK(paths_showing("Please write to me").size() == 6);
 }
 
 TEST_CASE("locking all lessons shows a preview, confirms once, is one entry, and can be undone for an hour")
@@ -132,7 +132,7 @@ TEST_CASE("locking all lessons shows a preview, confirms once, is one entry, and
     CHECK(school.gateway.last_event("undo_requested").at("/data/kind") == "revoke");
     CHECK_FALSE(school.clara.get(school.student_path()).contains("/admin/undo/"));
 
-    // By a program; and too late.
+    // An API client can undo once, too, and not after an hour.
     const auto key = school.create_api_key(school.claras_id, {"grants"});
     const auto params = R"({"course": 5, "action": "open", "all": true, "reason": "a gift"})";
     const auto created = school.call_with_key(key, "POST", "/v1/users/" + school.anna + "/lessons", params);

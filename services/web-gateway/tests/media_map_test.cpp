@@ -28,7 +28,7 @@ media_part make_part(
 media_catalog make_media_catalog()
 {
     media_catalog catalog;
-    catalog.structure = {make_lesson(1), make_lesson(2), make_lesson(3), make_lesson(9, true)};
+    catalog.structure = {make_lesson(1), make_lesson(2), make_lesson(3), make_lesson(9, /*is_removed=*/true)};
     catalog.existing = {
         make_part(1, 1, "AAAAAAAA"), make_part(1, 2, "BBBBBBBB"), make_part(2, 1, "CCCCCCCC")};
     catalog.default_subscription = "DEFAULT";
@@ -45,8 +45,8 @@ const request_error& error_of(const media_plan& plan, std::size_t row)
 
 TEST_CASE("the same media again changes nothing")
 {
-    const auto w = make_media_catalog();
-    const auto plan = plan_media_changes(w, {w.existing[0], w.existing[1]}, 1);
+    const auto catalog = make_media_catalog();
+    const auto plan = plan_media_changes(catalog, {catalog.existing[0], catalog.existing[1]}, 1);
     CHECK_FALSE(plan.first_refused());
     CHECK(plan.rows[0].outcome == media_outcome::unchanged);
     CHECK(plan.changed_lessons.empty());
@@ -153,7 +153,9 @@ TEST_CASE("a plan that puts more lessons behind one code says so")
 {
     auto catalog = make_media_catalog();
     catalog.existing = {make_part(1, 1, "AAAAAAAA", "ONE"), make_part(2, 1, "BBBBBBBB", "TWO")};
-    CHECK(subscriptions_exposed_by(catalog, plan_media_changes(catalog, catalog.existing, {}, true)).empty());
+    CHECK(subscriptions_exposed_by(
+        catalog, plan_media_changes(catalog, catalog.existing, {}, /*whole_course=*/true))
+            .empty());
     const auto shared = subscriptions_exposed_by(
         catalog, plan_media_changes(catalog, {make_part(1, 1, "AAAAAAAA"), make_part(2, 1, "BBBBBBBB")}));
     REQUIRE(shared.size() == 1);

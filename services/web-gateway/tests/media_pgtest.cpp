@@ -140,9 +140,9 @@ TEST_CASE("videos cannot be attached before the first sync, and the error says w
     gateway.sql("delete from fixture.v_structure; update fixture.v_course_health set ok = false, problems ="
                 " '{\"Stepik refuses the client secret of this course.\"}'");
     const auto before = gateway.database_snapshot();
-    const auto no = gateway.call("PUT", lesson_501, parts_body({part_body(1, "AAAAAAAA")}));
-    CHECK(no.error_summary() == "409 structure_unknown course_id");
-    CHECK(no.at("/message").find("refuses the client secret") != std::string::npos);
+    const auto refused = gateway.call("PUT", lesson_501, parts_body({part_body(1, "AAAAAAAA")}));
+    CHECK(refused.error_summary() == "409 structure_unknown course_id");
+    CHECK(refused.at("/message").find("refuses the client secret") != std::string::npos);
     CHECK(gateway.call("POST", "/v1/courses/5/media", rows_body({row_body(501, 1, "AAAAAAAA")}))
               .error_summary() == "409 structure_unknown course_id");
     CHECK(gateway
@@ -174,15 +174,15 @@ TEST_CASE("many videos are attached at once after a dry run")
     CHECK(dry.at("/rows/3/error") == "lesson_not_found");
     CHECK(dry.at("/rows/4/field") == "boom_media");
 
-    const auto no = gateway.call("POST", "/v1/courses/5/media", rows_body(params));
-    CHECK(no.error_summary() == "404 lesson_not_found rows[3].lesson_id");
-    CHECK(no.at("/refused") == "2");
+    const auto refused = gateway.call("POST", "/v1/courses/5/media", rows_body(params));
+    CHECK(refused.error_summary() == "404 lesson_not_found rows[3].lesson_id");
+    CHECK(refused.at("/refused") == "2");
     CHECK(gateway.database_snapshot() == before);
 
     params.resize(3);
-    const auto yes = gateway.call("POST", "/v1/courses/5/media", rows_body(params));
-    CHECK(yes.status == 200);
-    CHECK(yes.at("/changed_lessons") == "[501,502]");
+    const auto saved = gateway.call("POST", "/v1/courses/5/media", rows_body(params));
+    CHECK(saved.status == 200);
+    CHECK(saved.at("/changed_lessons") == "[501,502]");
     CHECK(gateway.query_value(
               "select string_agg(lesson_id || '/' || part || '=' || boom_media, ' ' order by lesson_id, part)"
               " from catalog.v_lesson_media") == "501/1=AAAAAAAA 501/2=CCCCCCCC 502/1=BBBBBBBB");

@@ -95,7 +95,7 @@ TEST_CASE(
     CHECK_FALSE(seen.contains("79161234567"));
     CHECK_FALSE(seen.contains("Restore access"));
     CHECK(merge_fixture::restore_access(felix, school.anna).status == 403);
-    // Nor does it take any from the student's own author.
+    // The invitation takes no control away from the student's own author.
     extract_sign_in_link(merge_fixture::restore_access(clara, school.anna));
 
     school.gateway.sql("create or replace view fulfilment.v_personal_data as select '" + school.anna +
@@ -138,11 +138,11 @@ TEST_CASE("two accounts are merged after a preview, and no unlocked lesson is lo
     CHECK(page.contains("<dd>Email, Phone</dd>"));
     CHECK(page.contains("<dd>Telegram</dd>")); // both have one
     CHECK(page.contains("<dd>2</dd>"));        // 501 and 502 open here, too
-    const auto looked = school.gateway.call("POST", "/v1/users/" + id + "/merge",
+    const auto dry_run = school.gateway.call("POST", "/v1/users/" + id + "/merge",
         R"({"from": "anna@example.org", "dry_run": true, "reason": "x"})");
-    CHECK(looked.at("/lessons_unlocked") == "2");
-    CHECK(looked.at("/lessons_locked") == "1");
-    CHECK(looked.at("/merged_fields") == R"(["email","phone"])");
+    CHECK(dry_run.at("/lessons_unlocked") == "2");
+    CHECK(dry_run.at("/lessons_locked") == "1");
+    CHECK(dry_run.at("/merged_fields") == R"(["email","phone"])");
     CHECK(school.gateway.query_value("select email from accounts.users where id = '" + school.anna + "'") ==
           "anna@example.org");
 
@@ -194,7 +194,7 @@ TEST_CASE("an author loses access to an account once a used account is merged in
         "/admin/students/" +
         school.gateway.query_value("select id from accounts.users where email = 'nina@example.net'");
     CHECK(clara.get(page).contains("name=\"email\""));
-    school.sign_in(); // Anna, to the other one
+    school.sign_in(); // Anna has used her own account
     const auto preview = emil.get(page + "/merge?from=anna%40example.org");
     REQUIRE(emil.post(page + "/merge", {{"csrf", emil.csrf()}, {"nonce", preview.hidden_field("nonce")},
                                            {"from", preview.hidden_field("from")}, {"reason", "one person"}})
@@ -214,7 +214,7 @@ TEST_CASE("an author cannot take over a student's account by merging")
     REQUIRE(clara.post("/admin/students", nina).status == 200);
     const auto created_id =
         school.gateway.query_value("select id from accounts.users where email = 'nina@example.net'");
-    school.sign_in(); // Anna, to the other one
+    school.sign_in(); // Anna has used her own account
     school.gateway.sql("update accounts.users set phone = null where id = '" + school.anna + "'");
     const auto into_created = clara.get("/admin/students/" + created_id + "/merge?from=anna%40example.org");
     CHECK(into_created.status == 422);

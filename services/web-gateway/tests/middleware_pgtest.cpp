@@ -19,19 +19,23 @@ TEST_CASE("/v1 requires the token, and the health check does not", "[with-all]")
         if (target == "/healthz")
             continue;
         INFO(operation);
-        const auto none = gateway.call(operation.substr(0, space), target, "", {}, false);
+        const auto none = gateway.call(operation.substr(0, space), target, "", {}, /*with_token=*/false);
         CHECK(none.error_summary() == "401 unauthorized ");
-        const bool is_own = target.starts_with("/v1/me/") || target == "/v1/me";
-        const bool by_session = is_own && operation.starts_with("GET ");
+        const bool is_me_route = target.starts_with("/v1/me/") || target == "/v1/me";
+        const bool by_session = is_me_route && operation.starts_with("GET ");
         CHECK(none.headers.get("WWW-Authenticate") ==
               (by_session ? "Cookie realm=\"coursegate\"" : "Bearer realm=\"coursegate\""));
-        if (is_own)
+        if (is_me_route)
             CHECK(gateway.call(operation.substr(0, space), target).error_summary() == "401 unauthorized ");
     }
     for (const auto* header : {"Bearer wrong", "Bearer ", "Bearer test-admin-token-012",
              "test-admin-token-0123", "Basic test-admin-token-0123", "Bearer test-admin-token-01234"})
-        CHECK(gateway.call("GET", "/v1/users", "", {{"Authorization", header}}, false).status == 401);
-    CHECK(gateway.call("GET", "/v1/users", "", {{"Authorization", std::string("Bearer ") + token}}, false)
+        CHECK(
+            gateway.call("GET", "/v1/users", "", {{"Authorization", header}}, /*with_token=*/false).status ==
+            401);
+    CHECK(gateway
+              .call("GET", "/v1/users", "", {{"Authorization", std::string("Bearer ") + token}},
+                  /*with_token=*/false)
               .status == 200);
 }
 
@@ -172,7 +176,7 @@ TEST_CASE("while the database is down the response is 503 with a sentence, and i
 {
     running_gateway gateway;
     gateway.add_user("anna@example.org");
-    gateway.cut_connections(true);
+    gateway.cut_connections(/*shut_out=*/true);
     const auto away = gateway.call("GET", "/v1/users");
     CHECK(away.error_summary() == "503 database_unavailable ");
     CHECK(away.headers.get("Retry-After"));

@@ -29,7 +29,7 @@ struct launch
     std::string user = R"({"id":424242,"first_name":"Anna","language_code":"uk"})";
 };
 
-// As Telegram makes it; each call another one.
+// Signed initData, as Telegram makes it. Each call returns a different launch.
 std::string make_init_data(const launch& options = {})
 {
     static int launches = 0;
@@ -73,15 +73,15 @@ public:
     {
         return telegram.post("/app/session", {{"init_data", data}});
     }
-    std::string token_for(const std::string& data)
+    std::string start_session(const std::string& data)
     {
         const auto page = post_init_data(data);
         INFO(page.text);
         REQUIRE(page.status == 200);
         return extract_token(page);
     }
-    // Of the session that a launch begins.
-    std::string token_of(const std::string& data) const
+    // Computes the session token of a launch, without a request.
+    std::string computed_token(const std::string& data) const
     {
         return base::to_hex(gateway.keys().hmac("mini_app_session", data.substr(data.rfind('=') + 1)));
     }
@@ -186,10 +186,10 @@ TEST_CASE("initData signs in, works again during its session, and never afterwar
 
     // Loaded again, or the response was lost: the same session goes on.
     const auto before = school.gateway.database_snapshot();
-    CHECK(school.token_for(data) == token);
+    CHECK(school.start_session(data) == token);
     CHECK(school.gateway.database_snapshot() == before);
     // Another launch is another session.
-    const auto second = school.token_for(make_init_data());
+    const auto second = school.start_session(make_init_data());
     CHECK(second != token);
     CHECK(count_sessions(school) == 2);
 
@@ -197,13 +197,13 @@ TEST_CASE("initData signs in, works again during its session, and never afterwar
     const auto old = make_init_data({.age = std::chrono::minutes(61)});
     CHECK(school.post_init_data(old).status == 403);
     school.gateway.sql("update accounts.sessions set token_hash = decode('" +
-                       base::to_hex(base::sha256(school.token_of(old))) +
+                       base::to_hex(base::sha256(school.computed_token(old))) +
                        "', 'hex') where token_hash = decode('" + base::to_hex(base::sha256(second)) +
                        "', 'hex')");
-    CHECK(school.token_for(old) == school.token_of(old));
+    CHECK(school.start_session(old) == school.computed_token(old));
     CHECK(school.telegram.post("/app/session", {{"init_data", old}}, {{"User-Agent", "somebody else's"}})
               .status == 403);
-    const auto kept = school.token_of(old);
+    const auto kept = school.computed_token(old);
 
     // After sign-out, that launch's initData is invalid; the other session continues.
     const auto out = school.post(token, "/app/session/end");
@@ -282,7 +282,7 @@ TEST_CASE("a new user's launch creates one account, and offers to link an existi
               "select string_agg(first_name || ' ' || locale, ',') from accounts.users where telegram_id = 99"
               " and telegram_verified_at is not null") == "Oleh uk");
     CHECK(school.post_init_data(data).contains("https://t.me/coursegate_bot?start=link"));
-    CHECK(school.get(school.token_for(data), "/app/parts/dashboard").status == 200);
+    CHECK(school.get(school.start_session(data), "/app/parts/dashboard").status == 200);
     CHECK_FALSE(school.post_init_data(make_init_data()).contains("start=link"));
     // The bot has nothing to say to a sign-up.
     CHECK(school.gateway.count_rows("accounts.v_new_telegram_links") == 0);
@@ -299,7 +299,7 @@ TEST_CASE("an account created by a launch is replaced by an existing one, unless
     app_classroom school;
     school.gateway.sql("update accounts.users set telegram_id = null, telegram_verified_at = null");
     const auto data = make_init_data();
-    const auto token = school.token_for(data);
+    const auto token = school.start_session(data);
     if (has_bought)
         school.gateway.sql(
             "insert into fixture.v_entitlements (slice, user_id, course_id, since, source, cause)"
@@ -323,7 +323,7 @@ TEST_CASE("an account created by a launch is replaced by an existing one, unless
               "accounts.users where telegram_id = 424242 and id = '" + school.anna + "'") == moved);
     CHECK(school.get(token, "/app/parts/dashboard").status == (has_bought ? 200 : 401));
     // The page that is still open goes on in the account that has Telegram now.
-    school.token_for(data);
+    school.start_session(data);
     CHECK(school.gateway.count_rows("accounts.sessions where signed_in_by = 'mini_app' and user_id = '" +
                                     school.anna + "'") == moved);
 }
@@ -331,7 +331,7 @@ TEST_CASE("an account created by a launch is replaced by an existing one, unless
 TEST_CASE("Mini App sessions and site sessions are not interchangeable")
 {
     app_classroom school;
-    const auto token = school.token_for(make_init_data());
+    const auto token = school.start_session(make_init_data());
     test_browser site(school.gateway);
     site.cookies["__Host-session"] = token;
     CHECK(site.get("/dashboard").status == 302); // scripts can read it, so it is no cookie
@@ -365,7 +365,7 @@ TEST_CASE("Mini App sessions and site sessions are not interchangeable")
     // Unlinking Telegram ends what began by it.
     school.gateway.sql("insert into accounts.password_hashes (user_id, hash) values ('" + school.anna +
                        "', 'x')"); // a remaining sign-in method
-    const auto other = school.token_for(make_init_data());
+    const auto other = school.start_session(make_init_data());
     test_browser linked(school.gateway, school.site.port());
     linked.cookies = school.browser.cookies;
     CHECK(
@@ -376,7 +376,7 @@ TEST_CASE("Mini App sessions and site sessions are not interchangeable")
 TEST_CASE("the Mini App shows the student's pages, and its forms do what the site's do")
 {
     app_classroom school;
-    const auto token = school.token_for(make_init_data());
+    const auto token = school.start_session(make_init_data());
     const auto courses = school.get(token, "/app/parts/dashboard");
     CHECK(courses.status == 200);
     CHECK(courses.header("Cache-Control") == "no-store");
@@ -425,14 +425,14 @@ TEST_CASE("the Mini App shows the student's pages, and its forms do what the sit
 TEST_CASE("a video is played in the Mini App by a link that works once, without a cookie")
 {
     app_classroom school;
-    const auto token = school.token_for(make_init_data());
+    const auto token = school.start_session(make_init_data());
     const fields watching{{"csrf", ""}, {"course", "5"}, {"part", "1"}};
-    const auto ask = [&] {
+    const auto request_play_url = [&] {
         json_document response;
         response.text = school.post(token, "/app/lessons/501/watch", watching).text;
         return response.at("/url");
     };
-    const auto frame = ask();
+    const auto frame = request_play_url();
     REQUIRE(frame.starts_with("/app/play/"));
     CHECK(school.gateway.last_audit().at("/action") == "video.watch");
     CHECK(school.gateway.database_snapshot().find(frame.substr(10)) == std::string::npos);
@@ -483,21 +483,21 @@ TEST_CASE("a video is played in the Mini App by a link that works once, without 
     REQUIRE(at != std::string::npos);
     CHECK(school.telegram.get("/app" + page.text.substr(at + 5, 70), app_iframe_headers).status == 410);
 
-    // Closed in the minute between, and after signing out.
-    const auto late = ask();
+    // A link stops working if the grant is revoked, or the user signs out, before it is used.
+    const auto late = request_play_url();
     school.gateway.sql(
         "update fixture.v_grants set state = 'revoked', revoked_at = now(), revoked_by = 'author',"
         " revoke_reason = 'refund' where lesson_id = 501");
     CHECK(school.telegram.get(late, app_iframe_headers).status == 403);
-    CHECK(ask().empty());
+    CHECK(request_play_url().empty());
     school.set_grant(501, "confirmed", "now()");
     school.gateway.sql("update catalog.courses set access_until = '2026-01-05 12:00+00'");
-    CHECK(ask().empty());
+    CHECK(request_play_url().empty());
     const auto over = school.get(token, "/app/parts/lessons/501");
     CHECK(over.contains("2026"));
     CHECK_FALSE(over.contains("/watch\""));
     school.gateway.sql("update catalog.courses set access_until = null");
-    const auto orphaned = ask();
+    const auto orphaned = request_play_url();
     school.post(token, "/app/session/end");
     CHECK(school.telegram.get(orphaned, app_iframe_headers).status == 410);
 }
@@ -509,8 +509,8 @@ TEST_CASE("the Mini App does not expose or change another user's data")
     school.gateway.sql(
         "update accounts.users set telegram_id = 99, telegram_verified_at = now(), locale = 'en' where id = '" +
         boris + "'");
-    const auto token = school.token_for(make_init_data({.user = R"({"id":99})"}));
-    school.token_for(make_init_data());
+    const auto token = school.start_session(make_init_data({.user = R"({"id":99})"}));
+    school.start_session(make_init_data());
     school.gateway.sql(
         "insert into fixture.v_email_lookups select id, 5, now(), 'not_found' from accounts.users");
     const auto before = school.gateway.database_snapshot();
@@ -540,7 +540,7 @@ TEST_CASE("the Mini App does not expose or change another user's data")
 
     // An old launch cannot sign in a deleted user.
     const auto data = make_init_data();
-    school.token_for(data);
+    school.start_session(data);
     school.sign_in();
     REQUIRE(school.browser
                 .post("/profile/delete", {{"csrf", school.browser.csrf()}, {"email", "anna@example.org"}})
@@ -553,9 +553,9 @@ TEST_CASE("the Mini App does not expose or change another user's data")
 TEST_CASE("while the database is down the Mini App says so and loses nothing")
 {
     app_classroom school;
-    const auto token = school.token_for(make_init_data());
+    const auto token = school.start_session(make_init_data());
     const auto data = make_init_data();
-    school.gateway.cut_connections(true);
+    school.gateway.cut_connections(/*shut_out=*/true);
     const auto page = school.get(token, "/app/parts/dashboard");
     CHECK(page.status == 503);
     CHECK(page.header("Retry-After") == "5");

@@ -30,7 +30,7 @@ struct two_authors_fixture : site_with_providers
         stubs.people["bob"] = {{"sub", "g-bob"}};
     }
 
-    // The author's key is the name.
+    // Also creates the author's API key, which is key_of(name).
     std::string add_author(const std::string& name, int course)
     {
         const auto id = add_account(name + "@example.net", "333333333");
@@ -50,7 +50,7 @@ struct two_authors_fixture : site_with_providers
     {
         const auto created = gateway.call("POST", "/v1/users",
             R"({"boom_code": "777777777", "locale": "en", "email": ")" + email + "\"" + more + "}",
-            {{"Authorization", "Bearer " + key_of(name)}}, false);
+            {{"Authorization", "Bearer " + key_of(name)}}, /*with_token=*/false);
         REQUIRE(created.status == 201);
         return created.at("/id");
     }
@@ -127,7 +127,7 @@ struct two_authors_fixture : site_with_providers
     {
         return gateway.call("POST", "/v1/telegram-links",
             R"({"telegram_id": )" + std::to_string(telegram_id) + ", " + members + "}",
-            {{"Authorization", std::string("Bearer ") + token_of_bot}}, false);
+            {{"Authorization", std::string("Bearer ") + token_of_bot}}, /*with_token=*/false);
     }
     reply confirm_link(const reply& link_request, int telegram_id = 42)
     {
@@ -173,7 +173,7 @@ TEST_CASE("author-issued credentials stop working once the owner signs in by any
         CHECK(link_request.at("/accounts/0/made_by") == "bob@example.net");
         CHECK(link_request.at("/accounts/0/has_stepik") == "false"); // Bob has only entered the ID
         CHECK(link_request.at("/accounts/0/purchases") == "[]");
-        // Until she says yes.
+        // Nothing is linked until she confirms.
         CHECK(fixture.gateway.count_rows("accounts.users where telegram_id is not null") == 0);
         CHECK(fixture.confirm_link(link_request, 43).error_summary() == "404 proof_not_found question");
         CHECK(fixture.confirm_link(link_request).at("/user_id") == trap);
@@ -188,7 +188,7 @@ TEST_CASE("author-issued credentials stop working once the owner signs in by any
     auto bob = fixture.new_browser();
     CHECK(bob.sign_in(email, "777777777").status == 422);
     CHECK_FALSE(fixture.try_sign_in_link(bob, kept_link));
-    // There it lies unused in her own mailbox.
+    // After a Google sign-in the emailed link stays valid: it is unused, and lies in her own mailbox.
     CHECK(fixture.try_email_link(bob, saved_token) == (method == "google"));
     CHECK(fixture.link_via_bot(opens_invitation, 66).status == 404);
     CHECK(fixture.link_via_bot(shares_phone, 66).status == 404);
@@ -360,8 +360,8 @@ TEST_CASE(
     const auto id = fixture.create_student_as("bob", "vera@example.org");
     fixture.gateway.sql("update accounts.api_keys set scopes = '{read,people}'");
     const auto calls = [&](const std::string& method, const std::string& body = {}) {
-        return fixture.gateway.call(
-            method, "/v1/users/" + id, body, {{"Authorization", "Bearer " + fixture.key_of("bob")}}, false);
+        return fixture.gateway.call(method, "/v1/users/" + id, body,
+            {{"Authorization", "Bearer " + fixture.key_of("bob")}}, /*with_token=*/false);
     };
     const auto renames = [&] { return calls("PATCH", R"({"first_name": "X"})").status; };
     const auto takes_link = [&] {
@@ -400,12 +400,13 @@ TEST_CASE("a Stepik id that an author noted gives no power over the account unti
     two_authors_fixture fixture;
     const auto id = fixture.create_student_as("bob", "vera@example.org", R"(, "stepik_user_id": 900)");
     fixture.gateway.sql("update accounts.api_keys set scopes = '{read,people}'");
-    const auto has_power = [&](bool expected) {
+    const auto check_bob_has_power = [&](bool expected) {
         const header_list key{{"Authorization", "Bearer " + fixture.key_of("bob")}};
-        CHECK((fixture.gateway.call("GET", "/v1/users/" + id, "", key, false).at("/telegram_id") == "42") ==
-              expected);
-        CHECK(fixture.gateway.call("PATCH", "/v1/users/" + id, R"({"first_name": "X"})", key, false).status ==
-              (expected ? 200 : 403));
+        CHECK((fixture.gateway.call("GET", "/v1/users/" + id, "", key, /*with_token=*/false)
+                      .at("/telegram_id") == "42") == expected);
+        CHECK(fixture.gateway
+                  .call("PATCH", "/v1/users/" + id, R"({"first_name": "X"})", key, /*with_token=*/false)
+                  .status == (expected ? 200 : 403));
         CHECK(
             fixture.post_as_bob("/admin/students/" + id + "/sign-in-link").status == (expected ? 200 : 403));
     };
@@ -416,16 +417,16 @@ TEST_CASE("a Stepik id that an author noted gives no power over the account unti
     auto vera = fixture.new_browser();
     REQUIRE(fixture.try_email_sign_in(vera, "vera@example.org"));
     REQUIRE(fixture.link("telegram", vera, "vera").status == 303);
-    has_power(false);
+    check_bob_has_power(false);
     fixture.gateway.sql("update accounts.lesson_views set last_at = now()");
-    has_power(true);
+    check_bob_has_power(true);
 }
 
 TEST_CASE("an account with another user's email address gives no extra attempts at their password or mailbox",
     "[with-all]")
 {
     two_authors_fixture fixture;
-    const bool is_somebodys = GENERATE(true, false); // the author can't tell
+    const bool has_owner = GENERATE(true, false); // the author can't tell
     const std::string email = "vera@example.org", hers = "correct horse battery",
                       his = "quite another phrase";
     const auto by_password = [&](test_browser& browser, const std::string& password) {
@@ -433,24 +434,24 @@ TEST_CASE("an account with another user's email address gives no extra attempts 
         return browser.post("/login/password", {{"csrf", csrf}, {"email", email}, {"password", password}})
             .status;
     };
-    const auto sets = [&](test_browser& browser,
-                          const std::string& password) { // as on a site without a mail server
+    const auto set_password = [&](test_browser& browser,
+                                  const std::string& password) { // as on a site without a mail server
         const auto mail = std::exchange(fixture.site.wiring().passwords.mail, std::nullopt);
         const auto page = browser.post("/profile/password",
             {{"csrf", browser.csrf()}, {"now", ""}, {"password", password}, {"again", password}});
         fixture.site.wiring().passwords.mail = mail;
         return page.status;
     };
-    const auto comes_back = [&](test_browser& browser) {
+    const auto with_known_cookie = [&](test_browser& browser) {
         auto out = fixture.new_browser();
         out.cookies["__Host-known"] = browser.cookies.at("__Host-known");
         return out;
     };
     auto vera = fixture.new_browser();
-    if (is_somebodys) {
+    if (has_owner) {
         auto first = fixture.new_browser();
         fixture.sign_in("google", first, "vera");
-        REQUIRE(sets(first, hers) == 303);
+        REQUIRE(set_password(first, hers) == 303);
         REQUIRE(by_password(vera, hers) == 303);
     }
     fixture.create_student_as("bob", email);
@@ -463,18 +464,18 @@ TEST_CASE("an account with another user's email address gives no extra attempts 
     }
     CHECK(outsider.sign_in(email, "777777777").status == 429);
 
-    auto known = comes_back(bob);
+    auto known = with_known_cookie(bob);
     CHECK(known.post("/login/email", {{"csrf", known.get("/login").hidden_field("csrf")}, {"email", email}})
               .status == 429);
     CHECK(by_password(known, hers) == 422);
     REQUIRE(known.sign_in(email, "777777777").status == 303); // the own account stays open
-    REQUIRE(sets(known, his) == 303);
-    auto again = comes_back(known);
+    REQUIRE(set_password(known, his) == 303);
+    auto again = with_known_cookie(known);
     REQUIRE(by_password(again, his) == 303);
-    auto last = comes_back(again);
+    auto last = with_known_cookie(again);
     CHECK(by_password(last, hers) == 422);
-    if (is_somebodys) {
-        auto owner = comes_back(vera);
+    if (has_owner) {
+        auto owner = with_known_cookie(vera);
         CHECK(by_password(owner, hers) == 303);
     }
 }

@@ -36,7 +36,7 @@ http::request request_with_header(const std::string& header, const std::string& 
     return out;
 }
 
-// Throws what the constructor throws.
+// The error of loading the site without the file `name`, or with `instead` as its content; "(none)" if it loads.
 std::string load_error_without(const std::string& name, std::optional<std::string_view> instead = {})
 {
     auto all = built_in_files();
@@ -183,7 +183,7 @@ TEST_CASE("a form leads back to pages of this site only")
 
 TEST_CASE("server errors are pages for browsers and JSON for API clients")
 {
-    const auto worded = [](const std::string& path, const std::string& accept) {
+    const auto content_type_of_error = [](const std::string& path, const std::string& accept) {
         auto request = request_with_header("Accept", accept);
         request.path = path;
         auto response = http::response::error(405, "method_not_allowed", "No.");
@@ -193,21 +193,21 @@ TEST_CASE("server errors are pages for browsers and JSON for API clients")
         CHECK(response.headers.get("Allow") == "GET");
         return response.headers.get("Content-Type").value_or("");
     };
-    CHECK(worded("/nowhere", "text/html,*/*") == "text/html; charset=utf-8");
-    CHECK(worded("/nowhere", "*/*") == "application/json; charset=utf-8");
-    CHECK(worded("/v1/users", "text/html") == "application/json; charset=utf-8");
+    CHECK(content_type_of_error("/nowhere", "text/html,*/*") == "text/html; charset=utf-8");
+    CHECK(content_type_of_error("/nowhere", "*/*") == "application/json; charset=utf-8");
+    CHECK(content_type_of_error("/v1/users", "text/html") == "application/json; charset=utf-8");
 }
 
 TEST_CASE("each error status has its own message, and only unknown ones are server errors")
 {
-    const auto contains = [](int status) {
+    const auto page_for_status = [](int status) {
         return test_pages().error_page(status, reader_in_language("en"));
     };
-    CHECK(has(contains(400).body, "Check your input"));
-    CHECK(has(contains(422).body, "Check your input"));
-    CHECK(has(contains(429).body, "Too many requests"));
-    CHECK(contains(429).status == 429);
-    CHECK(has(contains(418).body, "Something went wrong on our end"));
+    CHECK(has(page_for_status(400).body, "Check your input"));
+    CHECK(has(page_for_status(422).body, "Check your input"));
+    CHECK(has(page_for_status(429).body, "Too many requests"));
+    CHECK(page_for_status(429).status == 429);
+    CHECK(has(page_for_status(418).body, "Something went wrong on our end"));
 }
 
 TEST_CASE("the button on an error page names its destination")

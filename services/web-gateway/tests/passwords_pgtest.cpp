@@ -60,7 +60,6 @@ struct passwords_fixture : classroom
                                    {"email", email}, {"password", password}});
     }
 
-    // What the page says of it.
     static page_response request_email_change(test_browser& browser, const std::string& email)
     {
         return browser.post("/profile/email", {{"csrf", browser.csrf()}, {"email", email}});
@@ -132,7 +131,7 @@ TEST_CASE("a password is set by the link in an email, and signs in")
     CHECK(school.gateway.count_rows("accounts.password_links") == 1);
     CHECK(browser.get(link).status == 200);
     CHECK(browser.get(link).status == 200); // viewing does not consume it
-    CHECK(browser.get(link).header("Referrer-Policy") != "unsafe-url");
+    CHECK(browser.get(link).header("Referrer-Policy") == "strict-origin");
 
     const auto users = school.gateway.query_value("select count(*) from accounts.users");
     const auto done = passwords_fixture::submit_password(browser, link, "correct horse battery");
@@ -151,10 +150,10 @@ TEST_CASE("a password is set by the link in an email, and signs in")
     CHECK(browser.get(link).header("Location") == "/profile/password");
 
     test_browser other(school.gateway);
-    const auto in =
+    const auto signed_in =
         passwords_fixture::sign_in_by_password(other, "ANNA@example.org", "correct horse battery");
-    CHECK(in.status == 303);
-    CHECK(in.header("Location") == "/profile");
+    CHECK(signed_in.status == 303);
+    CHECK(signed_in.header("Location") == "/profile");
     CHECK(other.get("/profile").contains("Signed in with email and password"));
     CHECK(other.get("/profile/password").contains("Your password is set."));
 
@@ -300,7 +299,7 @@ TEST_CASE("an invalid new password shows an error and keeps the link valid")
               .status == 403);
     CHECK(passwords_fixture::submit_password(browser, link, "пароль из слов").status == 303);
 
-    school.gateway.sql("delete from accounts.mail_queue"); // the one that tells so
+    school.gateway.sql("delete from accounts.mail_queue"); // the notice that a password was set
     const auto old = school.reset_link(browser);
     school.gateway.sql("update accounts.password_links set expires_at = now()");
     CHECK(browser.get(old).status == 303); // a signed-in user is redirected
@@ -413,9 +412,9 @@ TEST_CASE("an email change requires verification, and the old address is notifie
     const auto old_link = school.reset_link(reader);
     school.gateway.sql("delete from accounts.mail_queue");
     CHECK(school.browser.get("/profile").contains("href=\"/profile/email\""));
-    const auto no = passwords_fixture::request_email_change(school.browser, "no address");
-    CHECK(no.status == 422);
-    CHECK(no.contains("The email address must contain an @"));
+    const auto refusal = passwords_fixture::request_email_change(school.browser, "no address");
+    CHECK(refusal.status == 422);
+    CHECK(refusal.contains("The email address must contain an @"));
     CHECK(school.gateway.count_rows("accounts.mail_queue") == 0);
 
     CHECK(passwords_fixture::request_email_change(school.browser, "anna@example.net")

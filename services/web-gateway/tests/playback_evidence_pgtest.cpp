@@ -62,6 +62,7 @@ struct watching_class : classroom
                     " course_started_at = course_started_at - interval '61 s'");
     }
 
+    // Each problem as "<kind> <number of students> <lesson titles>".
     std::string problems()
     {
         return gateway.query_value(
@@ -69,6 +70,7 @@ struct watching_class : classroom
             " from catalog.v_problems where kind like 'playback%'");
     }
 
+    // Each player status as "<course ID> <status>".
     std::string statuses()
     {
         return gateway.query_value(
@@ -125,7 +127,7 @@ TEST_CASE("the failed attempts of the last five students are one problem, which 
 }
 
 TEST_CASE(
-    "a link for a window works once, only there and only while the lesson is unlocked, and is no attempt")
+    "a link for a separate window works once, not in an iframe or after a revocation, and is no attempt")
 {
     watching_class school;
     const auto link = school.request_link(501, "1");
@@ -200,7 +202,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "leaving for the window ends no failed attempt, and if all have left, the author's preview there does")
+    "the author's confirmation in a separate window ends the problem only if all students use that window")
 {
     watching_class school;
     school.report(school.open_player(501), 1);

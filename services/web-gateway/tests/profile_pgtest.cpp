@@ -50,6 +50,7 @@ TEST_CASE("users edit their notification settings, and other slices read them")
     classroom school;
     school.sign_in();
     const auto csrf = school.browser.csrf();
+    // "<by Telegram> <by email> [<quiet from> <quiet to>] <time zone>", with t and f for the flags.
     const auto published = [&] {
         return school.gateway.query_value(
             "select concat_ws(' ', by_telegram, by_email, quiet_from, quiet_to, time_zone) from "

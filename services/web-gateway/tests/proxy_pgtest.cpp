@@ -19,7 +19,7 @@ namespace wire = testkit::wire;
 namespace coursegate::web_gateway::tests {
 namespace {
 
-// Anna learns, Clara is an author, Boris an admin and Sonja of the support.
+// Anna is a student, Clara an author, Boris an admin, and Sonja is support.
 struct proxy_fixture : classroom
 {
     fake_daemon guests{gateway.executor()};
@@ -81,6 +81,7 @@ TEST_CASE("a proxied page admits the audience in slice.json, and the daemon rece
     auto sonja = school.staff_browser("sonja@example.net");
     auto clara = school.staff_browser("clara@example.net");
     auto boris = school.staff_browser("boris@example.net");
+    // The statuses are in the order of `people`: anonymous, student, support, author, admin.
     const std::vector<std::pair<std::string, std::vector<int>>> pages{
         {"/open/1", {200, 200, 200, 200, 200}},
         {"/guests/1", {302, 200, 200, 200, 200}},
@@ -134,7 +135,7 @@ TEST_CASE("a page includes only the fragments that its reader may open, and surv
 TEST_CASE("a signed-in user is not treated as anonymous while the database is down")
 {
     proxy_fixture school;
-    school.gateway.cut_connections(true);
+    school.gateway.cut_connections(/*shut_out=*/true);
     CHECK(school.student.get("/open/1").status == 503);
     CHECK(school.anonymous.get("/open/1").status == 200);
     school.gateway.allow_connections();
@@ -170,11 +171,11 @@ TEST_CASE("a daemon's API is for keys with its scope and for the admin token")
     CHECK(ask("/v1/guests/daemons", bearer_header(token)) == 200);
     CHECK(ask("/v1/guests/daemons", bearer_header(token_of_bot)) == 403); // the bot does not declare it
 
-    auto once = claras;
-    once.emplace_back("Idempotency-Key", "seven");
+    auto idempotent_headers = claras;
+    idempotent_headers.emplace_back("Idempotency-Key", "seven");
     school.set_response(
         plain_response(201, "{}", "Content-Type: application/json\r\nIdempotent-Replayed: true\r\n"));
-    const auto created = school.anonymous.send("POST", "/v1/guests", "{}", once);
+    const auto created = school.anonymous.send("POST", "/v1/guests", "{}", idempotent_headers);
     CHECK(created.status == 201);
     CHECK(created.header("Idempotent-Replayed") == "true");
     CHECK(school.guests.received.back().header("Idempotency-Key") == "seven");
@@ -233,14 +234,14 @@ TEST_CASE("ambiguous requests are not forwarded")
     school.guests.next = [](wire::peer& peer, const received_request& request) -> async::task<void> {
         co_await peer.send(plain_response(request.method == "OPTIONS" ? 204 : 200, ""));
     };
-    const auto is_question = [](const received_request& request) {
+    const auto is_preflight = [](const received_request& request) {
         return request.method == "OPTIONS" && request.body.empty() &&
                request.header_count("Transfer-Encoding") == 0;
     };
     for (const auto& [bytes, status] : cases) {
         INFO(bytes);
         CHECK(school.send_raw(bytes).status == status);
-        std::erase_if(school.guests.received, is_question);
+        std::erase_if(school.guests.received, is_preflight);
         CHECK(school.guests.received.empty());
     }
     CHECK(school.send_raw(post("Content-Length: 3\r\nX-Signature: 1\r\n")).status == 200);
@@ -270,7 +271,7 @@ TEST_CASE("a provider's call arrives as it was sent, and the response is the dae
 TEST_CASE("a daemon's fragment gets the site layout, except in the Mini App")
 {
     proxy_fixture school;
-    school.set_response(fragment_response("Guests <3", "<p id=\"mine\">Boris</p>", true));
+    school.set_response(fragment_response("Guests <3", "<p id=\"mine\">Boris</p>", /*is_wide=*/true));
     auto boris = school.staff_browser("boris@example.net");
     const auto page = boris.get("/admin/guests");
     CHECK(page.status == 200);
@@ -355,7 +356,7 @@ TEST_CASE("a daemon that is down, hangs or sends garbage does not affect other r
         CHECK(hangs);
         const auto own = co_await web.send(ask("/dashboard"));
         order.push_back("dashboard " + std::to_string(own ? own->status : 0));
-        co_await gate.close(false);
+        co_await gate.close(/*cancel=*/false);
     });
     CHECK(order.size() == 5);
     CHECK(order.front() == "dashboard 200");
@@ -370,7 +371,7 @@ TEST_CASE("an unreachable daemon gives 503, so that providers retry")
     declared.url = "http://127.0.0.1:1";
     second_gateway site(school.gateway, gateway_stubs{nullptr, {}, nullptr, {declared}});
     test_browser browser(school.gateway, site.port());
-    for (int i = 0; i < 5; ++i) { // also when it is not even tried any more
+    for (int i = 0; i < 5; ++i) { // also after the circuit breaker has opened
         const auto hook = browser.send("POST", "/hooks/door/main", "{}");
         CHECK(hook.status == 503);
         CHECK_FALSE(hook.header("Retry-After").empty());

@@ -32,12 +32,12 @@ struct stale_session_fixture : classroom
 
     fields key_form()
     {
-        return {{"csrf", browser.csrf()}, {"nonce", once}, {"name", "marks & <more>"}, {"scope-me", "on"},
+        return {{"csrf", browser.csrf()}, {"nonce", nonce}, {"name", "marks & <more>"}, {"scope-me", "on"},
             {"days", "30"}};
     }
 
     const std::string password = "correct horse battery";
-    const std::string once = base::to_string(base::new_uuid());
+    const std::string nonce = base::to_string(base::new_uuid());
 };
 
 // The next security alert, one line for each change; empty: nothing is due.
@@ -60,12 +60,13 @@ TEST_CASE("sign-in methods cannot be changed without a fresh sign-in")
     stale_session_fixture school;
     const auto csrf = school.browser.csrf();
     const auto before = school.gateway.database_snapshot();
-    for (const auto& [target, form] : std::map<std::string, fields>{
-             {"/profile/api-keys", {{"nonce", school.once}, {"name", "x"}, {"scope-me", "on"}, {"days", ""}}},
-             {"/profile/identities/google/unlink", {}},
-             {"/profile/password",
-                 {{"now", school.password}, {"password", "another one 12"}, {"again", "another one 12"}}},
-             {"/profile/password/remove", {}}, {"/profile/delete", {{"email", "anna@example.org"}}}})
+    for (const auto& [target, form] :
+        std::map<std::string, fields>{
+            {"/profile/api-keys", {{"nonce", school.nonce}, {"name", "x"}, {"scope-me", "on"}, {"days", ""}}},
+            {"/profile/identities/google/unlink", {}},
+            {"/profile/password",
+                {{"now", school.password}, {"password", "another one 12"}, {"again", "another one 12"}}},
+            {"/profile/password/remove", {}}, {"/profile/delete", {{"email", "anna@example.org"}}}})
     {
         INFO(target);
         auto sent = form;
@@ -129,15 +130,15 @@ TEST_CASE("a sign-in method change is reported at once, and changes soon after a
     school.gateway.set_up_passwords();
     school.sign_in();
     const auto make_key = [&](const std::string& name) {
-        const auto once = base::to_string(base::new_uuid());
+        const auto nonce = base::to_string(base::new_uuid());
         return school.browser
-            .post("/profile/api-keys", {{"csrf", school.browser.csrf()}, {"nonce", once}, {"name", name},
+            .post("/profile/api-keys", {{"csrf", school.browser.csrf()}, {"nonce", nonce}, {"name", name},
                                            {"scope-me", "on"}, {"days", ""}})
             .status;
     };
     CHECK(make_key("first") == 200);
     CHECK(make_key("second") == 200);
-    CHECK(next_security_alert(school.gateway).empty()); // some seconds for what belongs together
+    CHECK(next_security_alert(school.gateway).empty()); // it waits some seconds for related changes
     school.gateway.sql("update accounts.security_alerts set due_at = now()");
     CHECK(next_security_alert(school.gateway) == "API key created: first\nAPI key created: second\n");
 

@@ -211,11 +211,11 @@ TEST_CASE("wrong passwords from one network do not delay other networks for long
             });
         };
         for (int i = 0; i < 10; ++i)
-            attempt("2001:db8:0:" + std::to_string(i) + "::1", false);
+            attempt("2001:db8:0:" + std::to_string(i) + "::1", /*is_other=*/false);
         const auto begun = co_await testkit::eventually_async(20s, [&] { return answered > 0; });
         CHECK(begun);
-        attempt("203.0.113.7", true);
-        co_await gate.close(false);
+        attempt("203.0.113.7", /*is_other=*/true);
+        co_await gate.close(/*cancel=*/false);
     };
     school.gateway.run(all);
     CHECK(answered == 11);

@@ -247,6 +247,7 @@ TEST_CASE("a provider sends up to 64 KB where the daemon knows the secret in the
                                                                 : 500;
         co_await peer.send(plain_response(status, ""));
     };
+    // The gateway's status, followed by the method of each request that reached the daemon.
     const auto notification = [&](const std::string& secret, std::size_t bytes) {
         school.guests.received.clear();
         const auto head =
@@ -295,14 +296,14 @@ TEST_CASE("a person sends one file at a time, whatever keys that person has, and
 TEST_CASE("a person who reads nothing holds four connections to a daemon, whatever keys that person has")
 {
     int sending = 0;
-    int limit = 0;
+    int peak_sending = 0;
     overload_fixture school;
     school.guests.next = [&](raw::peer& peer, const received_request& request) -> async::task<void> {
         if (request.target != "/v1/guests") {
             co_await peer.send(plain_response(200, "at home"));
             co_return;
         }
-        limit = std::max(limit, ++sending);
+        peak_sending = std::max(peak_sending, ++sending);
         bool is_read =
             co_await peer.send("HTTP/1.1 200 OK\r\nContent-Type: application/octet-stream\r\n\r\n");
         while (is_read)
@@ -324,7 +325,7 @@ TEST_CASE("a person who reads nothing holds four connections to a daemon, whatev
         const auto others =
             co_await raw_exchange(school.site.port(), raw_head("GET", "/guests/1", school.annas_cookie));
         CHECK(others.body == "at home");
-        CHECK(limit == 4);
+        CHECK(peak_sending == 4);
         for (const auto& p : readers)
             p->reset();
         // No permit leaks: each request reaches the daemon and releases it.

@@ -40,7 +40,7 @@ struct reply : json_document
     int status = 0;
     http::headers headers;
 
-    // "409 duplicate email"
+    // Status, error and field: "409 duplicate email". Without a field it ends in a space: "403 forbidden ".
     std::string error_summary() const;
 };
 
@@ -49,7 +49,7 @@ struct queued_email
 {
     std::string kind;
     std::string email;
-    std::string account_email; // by now
+    std::string account_email; // the account's address when the email is taken; it may have changed since
     std::string language;
     std::string token;
     int attempt_count = 0;
@@ -58,8 +58,8 @@ struct queued_email
 class running_gateway
 {
 public:
-    // `play_others` false: the real views of the other slices stay.
-    explicit running_gateway(std::optional<course_settings> environment = {}, bool play_others = true);
+    // `fake_other_slices`: replaces the views of the other slices with the tables of the schema `fixture`.
+    explicit running_gateway(std::optional<course_settings> environment = {}, bool fake_other_slices = true);
     ~running_gateway();
 
     // As the daemon stops: the reverse order of start. May be called twice.
@@ -68,14 +68,14 @@ public:
     // A request with the token. Every response is validated against openapi.yaml.
     reply call(const std::string& method, const std::string& target, const std::string& body = {},
         const header_list& headers = {}, bool with_token = true);
-    // Several at the same moment, in the order of the list.
+    // Sends the requests ("POST /v1/users") at the same moment. The replies are in the order of the list.
     std::vector<reply> call_concurrently(const std::vector<std::string>& methods_and_targets,
         const std::string& body, const header_list& headers = {});
 
     // Stops passing the second factor automatically.
     void disable_auto_second_factor();
 
-    // From now on, for each API key.
+    // The limit applies to each API key, from now on.
     void set_api_rate_limit(int per_minute);
 
     // Configures the site URL, its bot and the identity providers.
@@ -83,8 +83,8 @@ public:
 
     // Enables password sign-in, with an unreachable mail server.
     void set_up_passwords();
-    void send_email();
-    std::optional<queued_email> take_email(); // the one that is due, as if it were being sent
+    void send_email();                        // tries to send the next email that is due
+    std::optional<queued_email> take_email(); // claims the next email that is due, without sending it
 
     void run(testkit::scenario body);
 
@@ -112,7 +112,7 @@ public:
     // Course `id` with module 50 (lessons 501, 502) and module 51 (503 without tasks, 504), as if Stepik had
     // been read.
     void add_course(std::int64_t id = 5);
-    // Both return the id. A person can sign in by the code; `more` of the account: R"(, "locale": "en")".
+    // Both return the user's ID. `stepik_user_id` 0: none. `more`: further JSON members, as R"(, "locale": "en")".
     std::string add_user(const std::string& email, std::int64_t stepik_user_id = 0);
     std::string add_user_with_code(
         const std::string& email, const std::string& code, const std::string& more = {});

@@ -120,8 +120,8 @@ do $$ declare v record; begin
 end $$;
 )";
 
-// Admins need a second factor, for each session and for the bot in their name. Here everybody has just shown one,
-// but in the tests that are about it (disable_auto_second_factor).
+// Admins need a second factor, for each session and for the bot in their name. These triggers supply it,
+// except in the tests of the second factor itself (disable_auto_second_factor).
 constexpr const char* pass_second_factors_sql = R"(
     create function public.show_factor() returns trigger language plpgsql as
         $$ begin new.second_factor_verified_at = now(); return new; end $$;
@@ -133,9 +133,10 @@ constexpr const char* pass_second_factors_sql = R"(
     create trigger open_bot after insert on accounts.user_roles for each row when (new.role = 'admin')
         execute function public.open_bot();)";
 
-testkit::test_schema gateway_test_schema(bool play_others)
+testkit::test_schema gateway_test_schema(bool fake_other_slices)
 {
-    const auto other_slices = play_others ? std::string(fixture_views_sql) + read_fixture_tables_sql : "";
+    const auto other_slices =
+        fake_other_slices ? std::string(fixture_views_sql) + read_fixture_tables_sql : "";
     return {pass_second_factors_sql + other_slices};
 }
 
@@ -219,8 +220,8 @@ std::string reply::error_summary() const
 
 struct running_gateway::impl
 {
-    impl(std::optional<course_settings> environment, bool play_others)
-        : database(gateway_test_schema(play_others)), keys(test_keys()),
+    impl(std::optional<course_settings> environment, bool fake_other_slices)
+        : database(gateway_test_schema(fake_other_slices)), keys(test_keys()),
           db(loop.get_executor(), with_db_limits(database.settings_as("web-gateway"))),
           listener(loop.get_executor(), database.settings_as("web-gateway")), feed(loop.get_executor(), db),
           from_environment(db, keys, environment),
@@ -294,11 +295,11 @@ void running_gateway::set_up_passwords()
 void running_gateway::send_email()
 {
     auto& parts = impl_->parts;
-    mail::queue post(
+    mail::queue outgoing(
         impl_->loop.get_executor(), impl_->db, parts.passwords.mail, account_email_hooks(parts.shared));
     run([&]() -> async::task<void> {
-        co_await post.send_next();
-        co_await post.stop();
+        co_await outgoing.send_next();
+        co_await outgoing.stop();
     });
 }
 
@@ -324,8 +325,8 @@ void running_gateway::set_api_rate_limit(int per_minute)
     impl_->parts.api_limits = rate_limiter(per_minute);
 }
 
-running_gateway::running_gateway(std::optional<course_settings> environment, bool play_others)
-    : impl_(std::make_unique<impl>(std::move(environment), play_others))
+running_gateway::running_gateway(std::optional<course_settings> environment, bool fake_other_slices)
+    : impl_(std::make_unique<impl>(std::move(environment), fake_other_slices))
 {
     impl_->listener.on_notification(std::string(feed_channel), [this] { impl_->feed.wake(); });
     impl_->listener.on_notification(
@@ -388,7 +389,7 @@ std::vector<reply> running_gateway::call_concurrently(
                 out[i] = co_await impl_->send_request(method_and_target.substr(0, space),
                     method_and_target.substr(space + 1), body, headers, true);
             });
-        co_await gate.close(false);
+        co_await gate.close(/*cancel=*/false);
     });
     return out;
 }

@@ -57,7 +57,8 @@ struct two_factor_fixture : classroom
     reply call_as_bot(const std::string& actor, const std::string& method, const std::string& target)
     {
         return gateway.call(method, target, method == "GET" ? "" : "{}",
-            {{"Authorization", std::string("Bearer ") + token_of_bot}, {"X-Actor", actor}}, false);
+            {{"Authorization", std::string("Bearer ") + token_of_bot}, {"X-Actor", actor}},
+            /*with_token=*/false);
     }
 };
 

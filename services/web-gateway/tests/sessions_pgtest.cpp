@@ -18,7 +18,7 @@ TEST_CASE("each sign-in has a token of its own and ends the session the browser 
     const auto boris = gateway.add_user_with_code("boris@example.org", "223456789");
     test_browser browser(gateway);
     const auto csrf = browser.get("/login").hidden_field("csrf");
-    const auto number = browser.cookies["__Host-login"];
+    const auto login_cookie = browser.cookies["__Host-login"];
     // A token somebody planted is not taken over.
     browser.cookies["__Host-session"] = std::string(64, 'a');
     CHECK(browser.post("/login", {{"csrf", csrf}, {"email", "anna@example.org"}, {"code", "123456789"}})
@@ -27,7 +27,7 @@ TEST_CASE("each sign-in has a token of its own and ends the session the browser 
     CHECK(first != std::string(64, 'a'));
 
     // The same browser signs in as somebody else, by a form from before.
-    browser.cookies["__Host-login"] = number;
+    browser.cookies["__Host-login"] = login_cookie;
     CHECK(browser.post("/login", {{"csrf", csrf}, {"email", "boris@example.org"}, {"code", "223456789"}})
               .status == 303);
     CHECK(browser.token() != first);
@@ -49,26 +49,26 @@ TEST_CASE("a session lasts 30 days from its last use, and is written at most onc
         gateway.sql("update accounts.sessions set last_seen_at = last_seen_at - interval '" + by +
                     "', expires_at = expires_at - interval '" + by + "'");
     };
-    const auto lasts = [&] {
+    const auto hours_left = [&] {
         return gateway.query_value(
             "select round(extract(epoch from expires_at - now()) / 3600) from accounts.sessions");
     };
-    CHECK(lasts() == "720");
+    CHECK(hours_left() == "720");
     age("59 minutes");
     auto page = browser.get("/dashboard");
     CHECK(page.status == 200);
     CHECK_FALSE(page.headers.has("Set-Cookie"));
-    CHECK(lasts() == "719");
+    CHECK(hours_left() == "719");
     age("1 minute");
     page = browser.get("/dashboard");
     REQUIRE(page.cookies().size() == 1);
     CHECK(page.cookies()[0] ==
           "__Host-session=" + browser.token() + "; Path=/; Max-Age=2592000; HttpOnly; Secure; SameSite=Lax");
-    CHECK(lasts() == "720");
+    CHECK(hours_left() == "720");
     CHECK_FALSE(browser.get("/dashboard").headers.has("Set-Cookie"));
     age("29 days 23 hours");
     CHECK(browser.is_signed_in());
-    CHECK(lasts() == "720");
+    CHECK(hours_left() == "720");
     age("30 days");
     CHECK_FALSE(browser.is_signed_in());
     CHECK(browser.get("/login").status == 200);
@@ -253,7 +253,7 @@ TEST_CASE("while the database is down nobody is signed in or out, and it recover
     const auto token = browser.token();
     test_browser outsider(gateway);
     const auto csrf = outsider.get("/login").hidden_field("csrf");
-    gateway.cut_connections(true);
+    gateway.cut_connections(/*shut_out=*/true);
     auto away = browser.get("/dashboard");
     CHECK(away.status == 503);
     CHECK(away.header("Retry-After") == "5");

@@ -24,13 +24,13 @@ clock::duration time_to_sign_in_all(sign_in_throttle& throttle, int students)
     {
         clock::time_point at;
         int student;
-        bool is_second;
+        bool is_retry;
         bool has_slot;
         bool operator>(const moment& other) const { return at > other.at; }
     };
     std::priority_queue<moment, std::vector<moment>, std::greater<>> next;
     for (int i = 0; i < students; ++i)
-        next.push({morning, i, false, false});
+        next.push({.at = morning, .student = i, .is_retry = false, .has_slot = false});
     auto last = morning;
     while (!next.empty()) {
         auto attempt = next.top();
@@ -43,9 +43,10 @@ clock::duration time_to_sign_in_all(sign_in_throttle& throttle, int students)
             attempt.has_slot = true;
             next.push(attempt);
         }
-        else if (attempt.student % 5 == 0 && !attempt.is_second) {
+        else if (attempt.student % 5 == 0 && !attempt.is_retry) {
             throttle.record_failure(school, account, attempt.at);
-            next.push({attempt.at + 10s, attempt.student, true, false});
+            next.push(
+                {.at = attempt.at + 10s, .student = attempt.student, .is_retry = true, .has_slot = false});
         }
         else
             last = std::max(last, attempt.at);
@@ -78,7 +79,7 @@ TEST_CASE(
     CHECK(time_to_sign_in_all(throttle, 500) < 5min);
 }
 
-TEST_CASE("each failed guess increases the delay")
+TEST_CASE("one network gets under 1,500 guesses an hour at one account, and under 5,000 at many")
 {
     CHECK(guesses_in_an_hour([](int) { return "one account"; }) < 1500);
     CHECK(guesses_in_an_hour([](int n) { return "account " + std::to_string(n); }) < 5000);

@@ -242,9 +242,9 @@ TEST_CASE(
     sign_up_fixture fixture;
     fixture.add_account("vera@example.org", "123456789");
     auto browser = fixture.new_browser();
-    const auto no = fixture.sign_in("telegram", browser, "vera", "/lessons/7");
+    const auto refusal = fixture.sign_in("telegram", browser, "vera", "/lessons/7");
     const std::string offer = "/login/add-method?method=telegram&next=%2Flessons%2F7";
-    REQUIRE(no.contains("/login?next=" + base::percent_encode(offer)));
+    REQUIRE(refusal.contains("/login?next=" + base::percent_encode(offer)));
     REQUIRE(browser.sign_in("vera@example.org", "123456789", offer).header("Location") == offer);
     const auto page = browser.get(offer);
     CHECK(page.contains("/profile/identities/telegram/link"));
@@ -320,9 +320,9 @@ TEST_CASE("a browser that has been signed in is asked before each further accoun
     auto browser = fixture.new_browser();
     REQUIRE(fixture.sign_in("stepik", browser, "902", product_path).header("Location") == product_path);
     browser.post("/logout", {{"csrf", browser.csrf()}});
-    const auto l = fixture.receive_email(browser, "vera@example.org");
-    CHECK(fixture.enter_code(browser, l, l.digits).header("Location") == l.link);
-    CHECK(browser.get(l.link).contains("You last signed in with Stepik on this browser."));
+    const auto sent_email = fixture.receive_email(browser, "vera@example.org");
+    CHECK(fixture.enter_code(browser, sent_email, sent_email.digits).header("Location") == sent_email.link);
+    CHECK(browser.get(sent_email.link).contains("You last signed in with Stepik on this browser."));
     for (const auto& [provider, code] : fields{{"telegram", "vera"}, {"google", "google"}, {"stepik", "903"}})
     {
         const auto before = fixture.count_accounts();
@@ -344,22 +344,22 @@ TEST_CASE("a person merges two accounts after signing in to both, and only then"
     auto browser = fixture.new_browser();
     fixture.sign_in("telegram", browser, "vera", product_path);
     const auto newer = fixture.signed_in_account(browser);
-    const auto begins = [&] {
+    const auto begin_merge = [&] {
         return browser.post("/profile/merge/begin", {{"csrf", browser.csrf()}}).header("Location");
     };
-    const auto joins = [&] {
+    const auto confirm_merge = [&] {
         return browser.post("/profile/merge", {{"csrf", browser.csrf()}, {"from", newer}}).header("Location");
     };
     fixture.gateway.sql("update accounts.sessions set created_at = now() - interval '11 minutes'");
-    CHECK(begins() == "/login/reauthenticate");
+    CHECK(begin_merge() == "/login/reauthenticate");
     fixture.sign_in("telegram", browser, "vera");
-    REQUIRE(begins() == "/login?again=1&next=%2Fprofile%2Fmerge");
+    REQUIRE(begin_merge() == "/login?again=1&next=%2Fprofile%2Fmerge");
 
     SECTION("the older account is kept, and both methods sign in to it")
     {
         fixture.sign_in("stepik", browser, "902");
         CHECK(browser.get("/profile/merge").hidden_field("from") == newer);
-        CHECK(joins() == "/profile/merge?done=1");
+        CHECK(confirm_merge() == "/profile/merge?done=1");
         CHECK(fixture.count_accounts() == 1);
         CHECK(fixture.signed_in_account(browser) == older);
         auto phone = fixture.new_browser();
@@ -380,7 +380,7 @@ TEST_CASE("a person merges two accounts after signing in to both, and only then"
                     .status == 303);
         fixture.sign_in("stepik", browser, "902");
     }
-    CHECK(joins() == "/profile/merge");
+    CHECK(confirm_merge() == "/profile/merge");
     CHECK(fixture.count_accounts() == 2);
 }
 

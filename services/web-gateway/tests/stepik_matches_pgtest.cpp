@@ -58,7 +58,7 @@ TEST_CASE_METHOD(roster, "a Stepik user matched by email is linked once, and an 
           "stepik-sync matched by email among the students of course 5");
     CHECK(query_value("select count(*) from accounts.outbox where type = 'account_linked'") == "1");
     CHECK(simulate_email_match(900) == stepik_match_outcome::obsolete); // the message again
-    // Another course knows somebody else by it.
+    // A later match of the same email with another Stepik user changes nothing.
     CHECK(simulate_email_match(901) == stepik_match_outcome::obsolete);
     CHECK(linked_stepik_id() == "900");
     CHECK(
@@ -75,7 +75,8 @@ TEST_CASE_METHOD(roster, "an event links an account only if stepik-sync has reco
     CHECK(linked_stepik_id() == "(none)");
 }
 
-TEST_CASE_METHOD(roster, "linked, changed or ineligible accounts stay unchanged, and the outcome is recorded")
+TEST_CASE_METHOD(
+    roster, "a match links nothing if the Stepik ID is taken, or the account is changed, ambiguous or staff")
 {
     SECTION("the Stepik account belongs to somebody else here")
     {
@@ -88,28 +89,10 @@ TEST_CASE_METHOD(roster, "linked, changed or ineligible accounts stay unchanged,
         CHECK(
             simulate_email_match(900, base::now() - std::chrono::hours(1)) == stepik_match_outcome::obsolete);
     }
-    SECTION("its email is a suffix of another's")
+    SECTION("the account's email is a suffix of another account's")
     {
         sql("insert into accounts.users (id, email) values (gen_random_uuid(), 'JoAnn@example.org')");
         CHECK(simulate_email_match(900) == stepik_match_outcome::unclear);
-    }
-    SECTION("an author's account, and a student of another author's, too")
-    {
-        sql(std::string("insert into accounts.users (id, email) values ('") + author +
-            "', 'author@example.com');"
-            "insert into accounts.user_roles (user_id, role, course_id) values ('" +
-            author +
-            "', 'author', 5);"
-            "update accounts.users set created_by = 'user/" +
-            author +
-            "' where email = 'ann@example.org';"
-            "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep,"
-            " discovery_source) values (6, 900, now(), now(), true, gen_random_uuid())");
-        CHECK(simulate_email_match(900) ==
-              stepik_match_outcome::
-                  linked); // the outcome does not reveal the other course, and the ID opens nothing there
-        CHECK(query_value("select courses from accounts.v_unverified_stepik_ids") == "{5}");
-        return;
     }
     SECTION("a staff account")
     {
@@ -117,4 +100,22 @@ TEST_CASE_METHOD(roster, "linked, changed or ineligible accounts stay unchanged,
         CHECK(simulate_email_match(900) == stepik_match_outcome::obsolete);
     }
     CHECK(linked_stepik_id() == "(none)");
+}
+
+TEST_CASE_METHOD(roster, "an account that an author created is linked for that author's courses only")
+{
+    // The author of course 5 created Ann's account. Stepik user 900 also studies in course 6, which is not theirs.
+    sql(std::string("insert into accounts.users (id, email) values ('") + author +
+        "', 'author@example.com');"
+        "insert into accounts.user_roles (user_id, role, course_id) values ('" +
+        author +
+        "', 'author', 5);"
+        "update accounts.users set created_by = 'user/" +
+        author +
+        "' where email = 'ann@example.org';"
+        "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep,"
+        " discovery_source) values (6, 900, now(), now(), true, gen_random_uuid())");
+    // The outcome does not reveal course 6, and the ID unlocks nothing there.
+    CHECK(simulate_email_match(900) == stepik_match_outcome::linked);
+    CHECK(query_value("select courses from accounts.v_unverified_stepik_ids") == "{5}");
 }

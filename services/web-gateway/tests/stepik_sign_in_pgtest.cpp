@@ -148,8 +148,8 @@ TEST_CASE("buyers and invited guests get an account without a course", "[with-al
     auto browser = fixture.new_browser();
     SECTION("from the shop at once")
     {
-        const auto in = fixture.sign_in("stepik", browser, "902", "/shop?course=5");
-        CHECK(in.header("Location") == "/shop?course=5");
+        const auto signed_in = fixture.sign_in("stepik", browser, "902", "/shop?course=5");
+        CHECK(signed_in.header("Location") == "/shop?course=5");
     }
     SECTION("by Telegram, which provides no email")
     {
@@ -172,7 +172,7 @@ TEST_CASE("buyers and invited guests get an account without a course", "[with-al
         CHECK(fixture.sign_in("stepik", browser, "902").header("Location") == "/dashboard");
         CHECK(fixture.gateway.count_rows("accounts.v_emails where verified_at is not null") == 1);
     }
-    SECTION("and by saying so")
+    SECTION("by asking for an account on the sign-in page")
     {
         REQUIRE(fixture.sign_in("stepik", browser, "902").header("Location") == "/login");
         const auto page = browser.get("/login");
@@ -198,7 +198,7 @@ TEST_CASE("Stepik sign-in claims a pre-created account and revokes staff-issued 
     CHECK(fixture.sign_in("stepik", browser, "900").header("Location") == "/dashboard");
     CHECK(fixture.session_user_id(browser) == id);
     CHECK(fixture.gateway.query_value("select stepik_user_id from accounts.users") == "900");
-    // Somebody else entered it.
+    // The Telegram ID, which staff entered, is removed.
     CHECK(fixture.gateway.count_rows("accounts.users where telegram_id is not null") == 0);
     CHECK(fixture.gateway.count_rows("accounts.audit_log where action = 'identity.claim'") == 1);
     CHECK(fixture.gateway.query_value("select email from accounts.v_users") ==
@@ -257,7 +257,7 @@ TEST_CASE("an active account is linked to Stepik after signing in to it in the s
               "stepik-900@no-mail.invalid");
         CHECK(desk.get("/dashboard").status == 200);
     }
-    SECTION("after half an hour it is asked for again")
+    SECTION("an expired pending link is not applied")
     {
         fixture.gateway.sql("update accounts.pending_stepik_links set expires_at = now()");
         CHECK_FALSE(browser.get("/login").contains("You are signed in to Stepik as"));

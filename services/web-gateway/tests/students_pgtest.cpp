@@ -323,15 +323,15 @@ TEST_CASE("an admin signs a person out, with a reason")
 {
     students_fixture school;
     school.sign_in();
-    const auto out = [&](test_browser& browser, const std::string& reason) {
+    const auto sign_out_status = [&](test_browser& browser, const std::string& reason) {
         return browser
             .post(school.anna_page_path("/sign-out"), {{"csrf", browser.csrf()}, {"reason", reason}})
             .status;
     };
-    CHECK(out(school.clara, "x") == 403);
-    CHECK(out(school.emil, std::string(501, 'x')) == 400);
+    CHECK(sign_out_status(school.clara, "x") == 403);
+    CHECK(sign_out_status(school.emil, std::string(501, 'x')) == 400);
     CHECK(school.browser.get("/dashboard").status == 200);
-    CHECK(out(school.emil, "the phone was stolen") == 303);
+    CHECK(sign_out_status(school.emil, "the phone was stolen") == 303);
     CHECK(school.browser.get("/dashboard").status == 302);
     CHECK(school.gateway.last_audit().at("/action") == "session.end_all");
     CHECK(school.gateway.last_audit().at("/reason") == "the phone was stolen");
@@ -356,18 +356,18 @@ TEST_CASE("student details and the access code are changed with a reason")
     CHECK(school.emil.post(school.anna_page_path("/account"), account).contains("Email: already in use."));
 
     // Omitted fields are kept; an empty ID unlinks the account and ends its sessions.
-    const auto id = [&](const std::string& name, const std::string& value) {
+    const auto set_field = [&](const std::string& name, const std::string& value) {
         return school.emil.post(school.anna_page_path("/account"),
             {{"csrf", csrf}, {name, value}, {"reason", "she wrote to us"}});
     };
-    CHECK(id("telegram_id", "424242").status == 303);
+    CHECK(set_field("telegram_id", "424242").status == 303);
     CHECK(school.gateway.last_audit().at("/after/telegram_id") == "424242");
     CHECK(school.gateway.last_audit().at("/reason") == "she wrote to us");
     CHECK(school.gateway.query_value("select email from accounts.users where telegram_id = 424242") ==
           "anna@example.com");
     CHECK(school.emil.get(school.anna_page_path()).contains("value=\"424242\""));
     school.gateway.sql("update accounts.users set time_zone = 'Europe/Kiev' where email like 'emil%'");
-    CHECK(id("phone", "050 123-45-67").status == 303); // as it is dialled where the author is
+    CHECK(set_field("phone", "050 123-45-67").status == 303); // as it is dialled where the author is
     CHECK(school.gateway.query_value("select phone from accounts.users where telegram_id = 424242") ==
           "380501234567");
     school.gateway.sql(R"(
@@ -376,11 +376,11 @@ TEST_CASE("student details and the access code are changed with a reason")
       (gen_random_uuid(), sha256('x'), ')" +
                        school.anna + "', 'mini_app', now() + interval '1 hour')");
     const auto before = school.gateway.database_snapshot();
-    CHECK(id("telegram_id", "5").contains("Telegram ID (numeric): already in use."));
-    CHECK(id("telegram_id", "@anna").contains("Enter a whole number."));
-    CHECK(id("stepik_user_id", "6").contains("Stepik ID: already in use."));
+    CHECK(set_field("telegram_id", "5").contains("Telegram ID (numeric): already in use."));
+    CHECK(set_field("telegram_id", "@anna").contains("Enter a whole number."));
+    CHECK(set_field("stepik_user_id", "6").contains("Stepik ID: already in use."));
     CHECK(school.gateway.database_snapshot() == before);
-    CHECK(id("telegram_id", "").status == 303);
+    CHECK(set_field("telegram_id", "").status == 303);
     CHECK(school.gateway.count_rows("accounts.sessions where signed_in_by = 'mini_app'") == 0);
 
     const fields form{{"csrf", csrf}, {"nonce", new_idempotency_key()}, {"reason", "it was seen by others"}};

@@ -93,10 +93,10 @@ TEST_CASE("the type of a subscription is read from Boomstream, also after a fail
 
     school.is_down = false;
     school.gateway.sql("update catalog.subscriptions set check_at = check_at - interval '5 minutes'");
-    const auto reported = school.gateway.count_events("lesson_media_changed");
+    const auto events_before = school.gateway.count_events("lesson_media_changed");
     school.sync_types();
     CHECK(school.stored_type("SINGLE") == "single");
-    CHECK(school.gateway.count_events("lesson_media_changed") == reported + 1);
+    CHECK(school.gateway.count_events("lesson_media_changed") == events_before + 1);
     CHECK(school.gateway.call("GET", "/v1/courses/5/subscription").at("/exposed_video_count") == "0");
 
     REQUIRE(school.gateway.call("PUT", "/v1/courses/5/subscriptions/SINGLE", R"({"kind": "group"})").status ==
@@ -142,13 +142,13 @@ TEST_CASE("a subscription that was deleted in Boomstream can be replaced in the 
 TEST_CASE("a course changes only to a single subscription that has all its videos")
 {
     grouped_course school;
-    const std::string red = "Subscription: one code unlocks 4 videos";
+    const std::string exposure_warning = "Subscription: one code unlocks 4 videos";
     CHECK(school.author.get("/admin/courses/5").contains("class=\"exposed\""));
-    CHECK(school.author.get("/admin").contains(red));
+    CHECK(school.author.get("/admin").contains(exposure_warning));
     school.submit_course_form("setup-checklist");
-    CHECK(school.author.get("/admin/courses/5").contains(red));
+    CHECK(school.author.get("/admin/courses/5").contains(exposure_warning));
 
-    const auto reported = school.gateway.count_events("lesson_media_changed");
+    const auto events_before = school.gateway.count_events("lesson_media_changed");
     CHECK(school.submit_course_form("subscription", {{"subscription_code", "SINGLE"}})
             .contains("Switch to SINGLE"));
     CHECK(school.switch_subscription("GROUP").status == 422);
@@ -159,14 +159,14 @@ TEST_CASE("a course changes only to a single subscription that has all its video
     CHECK_FALSE(preview.contains("AAAAAAAA"));
     CHECK_FALSE(preview.contains("Switch to SINGLE"));
     CHECK(school.switch_subscription("SINGLE").status == 422);
-    CHECK(school.gateway.count_events("lesson_media_changed") == reported);
+    CHECK(school.gateway.count_events("lesson_media_changed") == events_before);
 
     school.videos.emplace_back("DDDDDDDD");
     for (int times = 0; times < 2; ++times)
         CHECK(school.switch_subscription("SINGLE").status == 303);
-    CHECK(school.gateway.count_events("lesson_media_changed") == reported + 1);
+    CHECK(school.gateway.count_events("lesson_media_changed") == events_before + 1);
     CHECK(school.gateway.query_value("select default_subscription from catalog.courses") == "SINGLE");
-    CHECK_FALSE(school.author.get("/admin/courses/5").contains(red));
+    CHECK_FALSE(school.author.get("/admin/courses/5").contains(exposure_warning));
 }
 
 TEST_CASE("the API changes the subscription once under its Idempotency-Key")
@@ -250,18 +250,18 @@ TEST_CASE("a video that is added to an unlocked lesson waits for its code, and t
 TEST_CASE("visitors get codes only in a separate subscription of type single")
 {
     grouped_course school;
-    const auto name = [&](const char* code) {
+    const auto set_visitor_subscription = [&](const char* code) {
         return school.submit_course_form("lessons/504/free", {{"free", "on"}, {"subscription_code", code}})
             .status;
     };
     const auto page = [&] { return school.author.get("/admin/courses/5/lessons/504/free"); };
-    CHECK(name("") == 303);
+    CHECK(set_visitor_subscription("") == 303);
     CHECK(page().contains("Preparing: check again"));
     REQUIRE(school.switch_subscription("SINGLE").status == 303);
-    CHECK(name("GROUP") == 422);
-    CHECK(name("SINGLE") == 422);
+    CHECK(set_visitor_subscription("GROUP") == 422);
+    CHECK(set_visitor_subscription("SINGLE") == 422);
 
-    CHECK(name("VISIT") == 303);
+    CHECK(set_visitor_subscription("VISIT") == 303);
     CHECK(school.gateway.count_rows("catalog.v_free_lesson_requests") == 0);
     school.types["VISIT"] = "group";
     school.sync_types();

@@ -38,6 +38,7 @@ struct team_fixture : classroom
         const auto path = "/v1/courses/" + std::to_string(course) + "/team/members/" + user;
         REQUIRE(gateway.call("PUT", path, "{\"permissions\": [" + rights + "]}").status == 200);
     }
+    // Each membership as the course ID and its permissions: "5{sales,students} 6{sales}".
     std::string stored_permissions()
     {
         return gateway.query_value(
@@ -133,18 +134,18 @@ TEST_CASE(
 {
     team_fixture school;
     school.put_member(school.olga, 5, R"("students", "sign_in_links")");
-    const auto let_in = [&](test_browser& browser) {
+    const auto issue_sign_in_link = [&](test_browser& browser) {
         return school.submit_form(
             browser, "/admin/students/" + school.anna + "/sign-in-link", school.with_idempotency_key());
     };
-    const auto come_by = [&](const page_response& response) {
+    const auto follow_link = [&](const page_response& response) {
         test_browser out(school.gateway);
         const auto at = response.text.find("/login/link");
         const auto page = out.get(response.text.substr(at, response.text.find('<', at) - at));
         out.post("/login/link", {{"csrf", page.hidden_field("csrf")}, {"token", page.hidden_field("token")}});
         return out;
     };
-    auto link_browser = come_by(let_in(school.curator));
+    auto link_browser = follow_link(issue_sign_in_link(school.curator));
     CHECK(link_browser.is_signed_in());
     CHECK(school.submit_form(link_browser, school.invite({{"right-course", "on"}}))
             .header("Location")
@@ -155,16 +156,16 @@ TEST_CASE(
     school.assign_role(school.clara, R"({"role": "author", "course_id": 6})");
     school.gateway.sql("insert into fixture.v_enrollments (course_id, stepik_user_id) values (6, 900)");
     CHECK_FALSE(link_browser.is_signed_in());
-    CHECK(let_in(school.curator).status == 403);
+    CHECK(issue_sign_in_link(school.curator).status == 403);
     school.gateway.sql("delete from fixture.v_enrollments where course_id = 6");
     school.put_member(school.olga, 5, R"("students")");
     CHECK_FALSE(link_browser.is_signed_in());
 
-    auto by_owner = come_by(let_in(school.owner));
+    auto by_owner = follow_link(issue_sign_in_link(school.owner));
     CHECK(by_owner.is_signed_in());
     school.put_member(school.anna, 6, R"("homework")");
     CHECK_FALSE(by_owner.is_signed_in());
-    CHECK(let_in(school.owner).status == 403);
+    CHECK(issue_sign_in_link(school.owner).status == 403);
     CHECK(school.gateway
               .call("POST", "/v1/users/" + school.olga + "/merge",
                   R"({"from": ")" + school.anna + R"(", "dry_run": false, "reason": "x"})")

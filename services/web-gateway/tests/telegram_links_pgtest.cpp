@@ -86,14 +86,14 @@ TEST_CASE("the bot acts on behalf of a user with that user's current permissions
     school.sign_in();                     // her code ends when she has Telegram
     for (const auto& user_id : {school.anna, school.clara, school.emil})
         school.link_telegram(user_id);
-    // Opened on the site.
+    // As if the staff had unlocked the bot's commands on the site.
     school.gateway.sql("update accounts.user_roles set bot_unlocked_until = 'infinity'");
     CHECK(school.call_as_bot("GET", "/v1/me", {}, school.anna).at("/email") == "anna@example.org");
     CHECK(school.call_as_bot("PATCH", "/v1/me", R"({"locale": "uk"})", school.anna).at("/locale") == "uk");
     auto row = school.gateway.last_audit();
     CHECK(row.at("/actor") == "user/" + school.anna);
     CHECK(row.at("/via_daemon") == "telegram-bot");
-    CHECK(row.at("/address") == "null"); // is the bot's
+    CHECK(row.at("/address") == "null"); // the request's IP address is the bot's, not the user's
 
     CHECK(school.call_as_bot("GET", "/v1/users", {}, school.anna).error_summary() == "403 forbidden ");
     CHECK(school.call_as_bot("GET", "/v1/users/" + school.anna, {}, school.clara).at("/email") ==
@@ -171,12 +171,12 @@ TEST_CASE("a profile link opened in Telegram links that account, once")
     school.sign_in();
     CHECK(school.browser.get("/profile/identities").contains("Link Telegram with the bot"));
     CHECK(school.browser.post("/profile/identities/telegram/bot", {}).status == 403);
-    const auto make = [&] {
+    const auto new_link_token = [&] {
         return extract_link_token(
             school.browser.post("/profile/identities/telegram/bot", {{"csrf", school.browser.csrf()}}));
     };
-    const auto old = make();
-    const auto token = make(); // replaces the first link
+    const auto old = new_link_token();
+    const auto token = new_link_token(); // replaces the first link
     CHECK(school.gateway.database_snapshot().find(token) == std::string::npos);
     CHECK(school.post_telegram_link(42, "token", old).error_summary() == "404 proof_not_found token");
 
@@ -216,13 +216,13 @@ TEST_CASE("a profile link opened in Telegram links that account, once")
     CHECK(again.at("/is_new") == "false");
 
     // Another account of hers does not take the first one's place.
-    CHECK(school.post_telegram_link(44, "token", make()).error_summary() ==
+    CHECK(school.post_telegram_link(44, "token", new_link_token()).error_summary() ==
           "409 has_another_account telegram_id");
-    CHECK(school.post_telegram_link(42, "token", make()).at("/is_new") == "false");
-    const auto late = make();
+    CHECK(school.post_telegram_link(42, "token", new_link_token()).at("/is_new") == "false");
+    const auto late = new_link_token();
     school.gateway.sql("update accounts.telegram_links set expires_at = now()");
     CHECK(school.post_telegram_link(45, "token", late).error_summary() == "404 proof_not_found token");
-    const auto stolen = make();
+    const auto stolen = new_link_token();
     REQUIRE(school.browser
                 .post("/profile/sessions/end-all", {{"csrf", school.browser.csrf()}, {"keep-telegram", "on"}})
                 .status < 400);
@@ -292,7 +292,7 @@ TEST_CASE("an emailed code verifies account ownership, and guesses are limited")
     REQUIRE(code.size() == 8);
     CHECK(school.gateway.database_snapshot().find(code) == std::string::npos);
 
-    // Is for another Telegram account.
+    // The code works only for the Telegram account that requested it.
     CHECK(school.post_telegram_link(43, "code", code).error_summary() == "409 wrong_code code");
     CHECK(school.post_telegram_link(44, "code", code).error_summary() == "404 proof_not_found code");
     CHECK(school.post_telegram_link(42, "code", "00000000").error_summary() == "409 wrong_code code");
@@ -394,12 +394,12 @@ TEST_CASE("a sign-in from the bot links only the Telegram account that began it,
     CHECK(school.browser.get(path).header("Location").starts_with("/login?next=%2Fconnect%2Ftelegram"));
     CHECK(school.browser.sign_in("anna@example.org", "123456789", path).header("Location") == path);
     CHECK(school.browser.get(path.replace(path.find("own_bot"), 3, "bad")).status == 404);
-    const auto made_before = [&](int minutes) {
+    const auto link_with_age = [&](int minutes) {
         return connect_telegram_path(
             school.gateway.wiring(), 41, "own_bot", {}, base::now() - std::chrono::minutes(minutes));
     };
-    CHECK(school.browser.get(made_before(55)).status == 200);
-    CHECK(school.browser.get(made_before(61)).status == 404);
+    CHECK(school.browser.get(link_with_age(55)).status == 200);
+    CHECK(school.browser.get(link_with_age(61)).status == 404);
 
     const auto forwarded = return_token(school.browser, 42);
     CHECK(school.post_telegram_link(43, "token", forwarded).error_summary() == "404 proof_not_found token");

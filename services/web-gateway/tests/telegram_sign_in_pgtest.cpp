@@ -177,7 +177,7 @@ TEST_CASE("unlinking Telegram ends its sessions and sign-in links")
     sign_in_fixture fixture;
     const auto id = fixture.add_account("anna@example.org", "123456789");
     auto browser = fixture.new_browser();
-    browser.sign_in("anna@example.org", "123456789"); // later the code has ended
+    browser.sign_in("anna@example.org", "123456789"); // before Telegram is linked, which disables the code
     fixture.gateway.sql("update accounts.users set telegram_id = 424242, telegram_verified_at = now();"
                         "insert into accounts.password_hashes (user_id, hash) values ('" +
                         id + "', 'x')");
@@ -189,7 +189,8 @@ TEST_CASE("unlinking Telegram ends its sessions and sign-in links")
     };
     const auto link_of_bot = [&] {
         const header_list as_bot{{"Authorization", std::string("Bearer ") + token_of_bot}, {"X-Actor", id}};
-        return fixture.gateway.call("POST", "/v1/me/sign-in-links", "{}", as_bot, false).at("/path");
+        return fixture.gateway.call("POST", "/v1/me/sign-in-links", "{}", as_bot, /*with_token=*/false)
+            .at("/path");
     };
     auto thief = fixture.new_browser();
     REQUIRE(by_link(thief, link_of_bot()) == 303);
@@ -232,7 +233,8 @@ TEST_CASE("a link from the bot only shows a button when opened, and signs in onc
         CHECK(fixture.gateway.call("POST", "/v1/sign-in-links", R"({"user": "nobody@example.org"})").status ==
               404);
         CHECK(fixture.gateway.call("POST", "/v1/sign-in-links", "{}").status == 400);
-        CHECK(fixture.gateway.call("POST", "/v1/sign-in-links", R"({"user": "x"})", {}, false).status == 401);
+        CHECK(fixture.gateway.call("POST", "/v1/sign-in-links", R"({"user": "x"})", {}, /*with_token=*/false)
+                  .status == 401);
         const auto created = fixture.gateway.call(
             "POST", "/v1/sign-in-links", R"({"user": "anna@example.org"})", {{"X-Actor", "telegram/424242"}});
         REQUIRE(created.status == 201);

@@ -83,7 +83,7 @@ TEST_CASE("Today shows the key figures, alerts and unlocks of the reader's cours
         co_await school.pass_lesson(900, 501);
         co_await school.pass_lesson(900, 504);
         co_await school.pass_lesson(77, 501);
-        co_await school.pass_lesson(78, 501, true); // backfilled: not shown
+        co_await school.pass_lesson(78, 501, /*backfill=*/true); // backfilled: not shown
     });
 
     const auto page = school.boris.get("/admin");

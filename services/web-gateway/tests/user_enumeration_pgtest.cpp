@@ -87,10 +87,10 @@ struct enumeration_fixture : classroom
     std::string own = call_with_key(key, "POST", "/v1/users", R"({"email": "own@example.net"})").at("/id");
     std::vector<std::string> seen;
 
-    explicit enumeration_fixture(bool are_here)
+    explicit enumeration_fixture(bool has_hidden_people)
     {
         gateway.add_course(6);
-        if (are_here)
+        if (has_hidden_people)
             gateway.sql(R"(
     insert into accounts.users (id, email, first_name, phone, stepik_user_id, stepik_verified_at, telegram_id, telegram_verified_at,
       email_verified_at)
@@ -170,15 +170,15 @@ struct enumeration_fixture : classroom
 
 TEST_CASE("every route responds the same for a hidden user and an unknown one", "[with-all]")
 {
-    const auto responses = [](bool are_here) {
-        enumeration_fixture school(are_here);
+    const auto responses = [](bool has_hidden_people) {
+        enumeration_fixture school(has_hidden_people);
         school.run_all_probes();
         CHECK(school.gateway.count_rows("accounts.users where created_by = 'user/" + school.clara +
                                         "' and email like 'h_@%'") == 5);
         return school.seen;
     };
-    const auto of_hidden = responses(true);
-    const auto of_newcomers = responses(false);
+    const auto of_hidden = responses(/*has_hidden_people=*/true);
+    const auto of_newcomers = responses(/*has_hidden_people=*/false);
     REQUIRE(of_hidden.size() == of_newcomers.size());
     for (std::size_t i = 0; i < of_hidden.size(); ++i)
         CHECK(of_hidden[i] == of_newcomers[i]);

@@ -41,8 +41,8 @@ TEST_CASE("an hour of watching is an hour, whichever reports get lost, come twic
         std::vector<sent_beat> arrived;
         for (std::size_t i = 0; i < sent.size(); ++i) {
             // The page repeats what had no response: of the last two one arrives.
-            const bool must = i + 2 == sent.size();
-            if (!must && one_in(2))
+            const bool must_arrive = i + 2 == sent.size();
+            if (!must_arrive && one_in(2))
                 continue;
             arrived.push_back(sent[i]);
             if (one_in(3))
@@ -67,7 +67,7 @@ TEST_CASE("an hour of watching is an hour, whichever reports get lost, come twic
 TEST_CASE("watched time cannot exceed elapsed time")
 {
     watched_part total;
-    playback_session session{0, 60};
+    playback_session session{.counted = 0, .elapsed = 60};
     CHECK(apply_heartbeat(total, session, {1'000'000, 30, 600}));
     CHECK(total.played <= 75);
     CHECK_FALSE(apply_heartbeat(total, session, {1'000'000, 30, 600}));
@@ -75,8 +75,9 @@ TEST_CASE("watched time cannot exceed elapsed time")
 
 TEST_CASE("a video resumes at its position, and counts as finished from the outro on")
 {
-    watched_part total{200, 190, false};
-    playback_session session{0, 1000};
+    watched_part total{.played = 200, .position = 190, .to_the_end = false};
+    // Each heartbeat is {seconds played, position, length of the video}.
+    playback_session session{.counted = 0, .elapsed = 1000};
     CHECK_FALSE(apply_heartbeat(total, session, {0, 0, 600})); // a player that has just been opened
     CHECK(total.position == 190);
     apply_heartbeat(total, session, {20, 210, 600});

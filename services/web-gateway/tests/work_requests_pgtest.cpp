@@ -14,7 +14,7 @@ std::string grant_request_body(const std::string& user, int course = 5, int less
            std::to_string(lesson) + R"(, "reason": "solved it on paper"})";
 }
 
-// What an event's data must be, as a member in the order of the alphabet.
+// `text` as a JSON string. Nothing is escaped.
 std::string quoted(const std::string& text)
 {
     return "\"" + text + "\"";
@@ -137,7 +137,7 @@ TEST_CASE("a sync of one student is requested, with a realistic estimate")
     }
 }
 
-TEST_CASE("a bad request for a check is rejected with the field name and changes nothing")
+TEST_CASE("a bad sync request is rejected with the field name and changes nothing")
 {
     running_gateway gateway;
     gateway.add_course();

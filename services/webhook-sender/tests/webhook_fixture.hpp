@@ -101,7 +101,7 @@ public:
         });
     }
 
-    // An author of that course; 0: nobody's.
+    // Adds an author of that course; with 0, a user without a role.
     visitor add_member(const std::string& email, std::int64_t course = 0)
     {
         visitor out;
@@ -121,7 +121,7 @@ public:
         return out;
     }
 
-    // By the admin token. What it answered, as JSON.
+    // The API's response to call_api(), which uses the admin token.
     struct reply
     {
         int status = 0;
@@ -146,7 +146,7 @@ public:
         return response.body;
     }
 
-    // On the page, by Clara. Its path.
+    // Clara creates a webhook on the page. Returns the path of the webhook's page.
     std::string create_on_page()
     {
         const auto response = gateway.post(clara, "/admin/webhooks",
@@ -177,7 +177,7 @@ public:
     }
     // Skips the retry delay.
     void make_retries_due() { sql("update webhooks.deliveries set due_at = now() where due_at > now()"); }
-    // The data of the last one.
+    // The data of the outbox's newest event of that type.
     nlohmann::json last_event(const std::string& type)
     {
         const auto body = query_value(

@@ -57,8 +57,8 @@ TEST_CASE("an event arrives signed, and a student's next one waits until it has 
     fixture.endpoint.respond = [&](const test_endpoint::request& request) {
         return request.id == first && refusals-- > 0 ? 503 : 200;
     };
-    running_sender now(fixture);
-    now.run_until([&] {
+    running_sender instance(fixture);
+    instance.run_until([&] {
         return fixture.endpoint.requests.size() == 2 &&
                fixture.count_deliveries("attempt_count = 1 and claimed_until is null") == 2;
     });
@@ -77,11 +77,11 @@ TEST_CASE("an event arrives signed, and a student's next one waits until it has 
     CHECK(rows[1]["response_body"] == "said 503");
 
     fixture.make_retries_due();
-    now.run_until([&] { return fixture.endpoint.requests.size() == 3; });
-    now.run_until(
+    instance.run_until([&] { return fixture.endpoint.requests.size() == 3; });
+    instance.run_until(
         [&] { return fixture.count_deliveries("attempt_count = 2 and claimed_until is null") == 1; });
     fixture.make_retries_due();
-    now.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 3; });
+    instance.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 3; });
     ids = ids_of(fixture.endpoint.requests);
     CHECK(std::vector(ids.begin() + 2, ids.end()) == std::vector{first, first, second});
 
@@ -104,7 +104,7 @@ TEST_CASE("two instances at once send each event once, in order, and four at a t
         reported[900 + i % 12].push_back(fixture.log_event(900 + i % 12));
     {
         running_sender first_sender(fixture);
-        running_sender two(fixture);
+        running_sender second_sender(fixture);
         first_sender.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 60; });
     }
     CHECK(fixture.endpoint.requests.size() == 60);
@@ -118,7 +118,7 @@ TEST_CASE("two instances at once send each event once, in order, and four at a t
     }
 }
 
-TEST_CASE("no event is skipped or overtaken where the numbers of transactions get one digit more")
+TEST_CASE("no event is skipped or reordered when transaction ids gain a digit")
 {
     webhook_fixture fixture;
     fixture.create_by_api(fixture.endpoint);
@@ -129,8 +129,8 @@ TEST_CASE("no event is skipped or overtaken where the numbers of transactions ge
     fixture.sql("update webhooks.event_log_cursor set xid = '0', seq = 0");
     fixture.sql("insert into accounts.event_log (xid, event_id, type, event)" // more than one page
                 " select '10', gen_random_uuid(), 'other', '{}' from generate_series(1, 500)");
-    running_sender now(fixture);
-    now.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 2; });
+    running_sender instance(fixture);
+    instance.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 2; });
     CHECK(ids_of(fixture.endpoint.requests) == std::vector{first, second});
 }
 
@@ -141,9 +141,9 @@ TEST_CASE("an event whose sender died before the response was recorded is sent a
     const auto event = fixture.log_event(900);
     const auto next = fixture.log_event(900);
     {
-        running_sender now(fixture);
+        running_sender instance(fixture);
         fixture.endpoint.respond = [](const test_endpoint::request&) { return 500; };
-        now.run_until(
+        instance.run_until(
             [&] { return fixture.count_deliveries("attempt_count = 1 and claimed_until is null") == 1; });
     }
     fixture.make_retries_due();
@@ -158,11 +158,11 @@ TEST_CASE("an event whose sender died before the response was recorded is sent a
         CHECK_FALSE(nothing);
     });
     fixture.endpoint.respond = [](const test_endpoint::request&) { return 200; };
-    running_sender now(fixture);
+    running_sender instance(fixture);
     // half a minute later
     fixture.sql(
         "update webhooks.deliveries set due_at = now(), claimed_until = now() where claimed_until is not null");
-    now.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 2; });
+    instance.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 2; });
     CHECK(ids_of(fixture.endpoint.requests) == std::vector{event, event, next});
 }
 
@@ -175,11 +175,11 @@ TEST_CASE("an unresponsive endpoint does not delay others")
     fixture.create_by_api(fixture.endpoint);
     for (int i = 0; i < 30; ++i)
         fixture.log_event(900 + i);
-    running_sender now(fixture);
-    now.run_until([&] { return fixture.endpoint.requests.size() == 30 && silent.requests.size() == 4; });
+    running_sender instance(fixture);
+    instance.run_until([&] { return fixture.endpoint.requests.size() == 30 && silent.requests.size() == 4; });
     CHECK(silent.requests.size() == static_cast<std::size_t>(max_in_flight));
     silent.is_stalled = false;
-    now.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 60; });
+    instance.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 60; });
 }
 
 TEST_CASE("410 disables a webhook at once, and missed events are resent after resuming")
@@ -188,12 +188,12 @@ TEST_CASE("410 disables a webhook at once, and missed events are resent after re
     const auto path = fixture.create_on_page();
     fixture.endpoint.respond = [](const test_endpoint::request&) { return 410; };
     const auto gone = fixture.log_event(900);
-    const auto waits = fixture.log_event(900);
+    const auto waiting_event = fixture.log_event(900);
     {
-        running_sender now(fixture);
-        now.run_until([&] { return fixture.count_rows("webhooks.webhooks where state = 'off'") == 1; });
+        running_sender instance(fixture);
+        instance.run_until([&] { return fixture.count_rows("webhooks.webhooks where state = 'off'") == 1; });
         fixture.log_event(901); // nobody listens any more
-        now.run_until([&] {
+        instance.run_until([&] {
             return fixture.count_rows(
                        "accounts.event_log f, webhooks.event_log_cursor p where (f.xid, f.seq) > (p.xid, p.seq)") ==
                    0;
@@ -217,9 +217,9 @@ TEST_CASE("410 disables a webhook at once, and missed events are resent after re
     fixture.endpoint.respond = [](const test_endpoint::request&) { return 200; };
     CHECK(fixture.gateway.post(fixture.clara, path + "/orders", {{"command", "resume"}}).status == 303);
     CHECK(fixture.gateway.post(fixture.clara, path + "/resend", {{"since", "2020-01-01"}}).status == 303);
-    running_sender now(fixture);
-    now.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 2; });
-    CHECK(ids_of(fixture.endpoint.requests) == std::vector{gone, gone, waits});
+    running_sender instance(fixture);
+    instance.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 2; });
+    CHECK(ids_of(fixture.endpoint.requests) == std::vector{gone, gone, waiting_event});
 }
 
 TEST_CASE("after three days without success an event is given up, and the webhook is off")
@@ -228,14 +228,14 @@ TEST_CASE("after three days without success an event is given up, and the webhoo
     const auto path = "/v1/" + fixture.create_on_page().substr(std::string("/admin/").size());
     fixture.endpoint.respond = [](const test_endpoint::request&) { return 500; };
     const auto event = fixture.log_event(900);
-    running_sender now(fixture);
-    now.run_until(
+    running_sender instance(fixture);
+    instance.run_until(
         [&] { return fixture.count_deliveries("attempt_count = 1 and claimed_until is null") == 1; });
     CHECK(fixture.call_api("GET", path).body["failing_since"].is_string());
     fixture.sql(R"(
     update webhooks.webhooks set failing_since = failing_since - interval '3 days';
     update webhooks.deliveries set first_attempt_at = first_attempt_at - interval '3 days', due_at = now())");
-    now.run_until([&] { return fixture.count_deliveries("state = 'abandoned'") == 1; });
+    instance.run_until([&] { return fixture.count_deliveries("state = 'abandoned'") == 1; });
     const auto off = fixture.call_api("GET", path).body;
     CHECK(off["state"] == "disabled");
     CHECK(off["disabled_reason"] == "failing");
@@ -247,7 +247,7 @@ TEST_CASE("after three days without success an event is given up, and the webhoo
     fixture.endpoint.respond = [](const test_endpoint::request&) { return 200; };
     CHECK(fixture.call_api("PATCH", path, {{"state", "active"}}).body["failing_since"].is_null());
     CHECK(fixture.call_api("POST", path + "/resend", {{"event_id", event}}).body["events"] == 1);
-    now.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 1; });
+    instance.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 1; });
     CHECK(ids_of(fixture.endpoint.requests) == std::vector{event, event, event});
 }
 
@@ -272,7 +272,7 @@ TEST_CASE(
     CHECK(page_contains(fixture.gateway.get(fixture.clara, "/admin/webhooks"), "href=\"" + path + "\""));
     CHECK_FALSE(page_contains(fixture.gateway.get(fixture.clara, path), "whsec_"));
 
-    running_sender now(fixture);
+    running_sender instance(fixture);
     const auto command = [&](const std::string& action) {
         CHECK(fixture.gateway.post(fixture.clara, path + "/orders", {{"command", action}}).status == 303);
     };
@@ -281,26 +281,26 @@ TEST_CASE(
     const auto newer = replaced.text.substr(replaced.text.find("whsec_"), 50);
     CHECK(newer != secret);
     command("test");
-    now.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 1; });
+    instance.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 1; });
     const auto test = fixture.endpoint.requests.back();
     CHECK(nlohmann::json::parse(test.body)["type"] == "webhook_test");
     CHECK(signatures_of(test) ==
           std::vector{expected_signature(newer, test), expected_signature(secret, test)});
     fixture.sql("update webhooks.webhooks set old_secret_expires_at = now()");
     command("test");
-    now.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 2; });
+    instance.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 2; });
     CHECK(signatures_of(fixture.endpoint.requests.back()).size() == 1);
 
     command("pause");
     const auto event = fixture.log_event(900);
-    now.run_until([&] { return fixture.count_deliveries("event_id = '" + event + "'") == 1; });
+    instance.run_until([&] { return fixture.count_deliveries("event_id = '" + event + "'") == 1; });
     CHECK(fixture.endpoint.requests.size() == 2);
     command("resume");
-    now.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 3; });
+    instance.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 3; });
     CHECK(page_contains(fixture.gateway.get(fixture.clara, path + "?state=delivered"), event));
     CHECK_FALSE(page_contains(fixture.gateway.get(fixture.clara, path + "?state=failed"), event));
     CHECK(fixture.gateway.post(fixture.clara, path + "/resend", {{"event", event}}).status == 303);
-    now.run_until([&] { return fixture.endpoint.requests.size() == 4; });
+    instance.run_until([&] { return fixture.endpoint.requests.size() == 4; });
     CHECK(fixture.endpoint.requests.back().id == event);
 
     command("delete");
@@ -329,14 +329,14 @@ TEST_CASE("a webhook covers only courses that its owner may edit, and is private
     const auto early = fixture.log_event(900);
     fixture.log_event(900, 6);
     {
-        running_sender now(fixture);
-        now.run_until([&] { return fixture.count_deliveries("true") == 1; });
+        running_sender instance(fixture);
+        instance.run_until([&] { return fixture.count_deliveries("true") == 1; });
     }
     fixture.sql("delete from accounts.user_roles where user_id = '" + base::to_string(fixture.clara.user_id) +
                 "'; update webhooks.webhooks set state = 'active'");
     fixture.log_event(901);
-    running_sender now(fixture);
-    now.run_until(
+    running_sender instance(fixture);
+    instance.run_until(
         [&] { return fixture.count_deliveries("state = 'abandoned' and event_id = '" + early + "'") == 1; });
     CHECK(fixture.count_deliveries("true") == 1);
     CHECK(fixture.endpoint.requests.empty());
@@ -371,8 +371,8 @@ TEST_CASE("webhooks per user are limited, and deliveries are purged after 30 day
     fixture.log_event(900);
     const auto young = fixture.log_event(900);
     {
-        running_sender now(fixture);
-        now.run_until([&] { return fixture.count_deliveries("true") == 2; });
+        running_sender instance(fixture);
+        instance.run_until([&] { return fixture.count_deliveries("true") == 2; });
     }
     fixture.sql("update webhooks.deliveries set created_at = now() - interval '31 days' where event_id <> '" +
                 young + "'");
@@ -427,8 +427,8 @@ TEST_CASE("a member's webhook has a preset and contacts of students only, and go
     for (int student = 900; student <= 903; ++student)
         fixture.log_event(student, 5, "grant_issued");
     fixture.endpoint.respond = [](const test_endpoint::request&) { return 200; };
-    running_sender now(fixture);
-    now.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 4; });
+    running_sender instance(fixture);
+    instance.run_until([&] { return fixture.count_deliveries("state = 'delivered'") == 4; });
     for (const auto& request : fixture.endpoint.requests) {
         const auto event = nlohmann::json::parse(request.body);
         CHECK(event.value("email", "") + event.value("first_name", "") ==
@@ -440,7 +440,7 @@ TEST_CASE("a member's webhook has a preset and contacts of students only, and go
     fixture.create_on_page(); // Clara's, without contacts
     fixture.sql("delete from accounts.team_members");
     fixture.log_event(900);
-    now.run_until([&] {
+    instance.run_until([&] {
         return fixture.count_rows("webhooks.webhooks") == 1 &&
                fixture.count_deliveries("state = 'delivered'") == 1;
     });
@@ -449,7 +449,7 @@ TEST_CASE("a member's webhook has a preset and contacts of students only, and go
     CHECK(fixture.last_event("audit_entry_created")["action"] == "webhook.delete");
 }
 
-TEST_CASE("one owner's slow webhooks take only a part of the requests")
+TEST_CASE("one owner's webhooks lease at most 16 deliveries at once, which leaves room for others")
 {
     webhook_fixture fixture;
     for (int i = 0; i < 6; ++i)

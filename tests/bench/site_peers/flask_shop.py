@@ -1,5 +1,5 @@
 """A purchase as a good Flask developer would write it: a persistent connection, the promo code's row locked, one transaction for the
-order and one for its payment, whose provider has the money at once. tests/bench/purchases runs it under gunicorn."""
+order and one for its payment, which succeeds immediately. tests/bench/purchases runs it under gunicorn."""
 import json
 import os
 import uuid

@@ -78,7 +78,7 @@ def use_unit():
     package, task = uuid.UUID(os.environ["PACKAGE"]), uuid.uuid4()
     buyer = uuid.UUID(int=1 + next(buyers) * 7919 % int(os.environ["BUYERS"]))
     today = datetime.datetime.now(zoneinfo.ZoneInfo("Europe/Berlin")).date()
-    with database() as open_one, open_one.cursor(cursor_factory=psycopg2.extras.RealDictCursor) as db:
+    with database() as transaction, transaction.cursor(cursor_factory=psycopg2.extras.RealDictCursor) as db:
         db.execute(BUYER, (buyer, package))
         day = db.fetchone()["day"]
         db.execute(BOUGHT, (buyer, package))
@@ -97,12 +97,12 @@ def use_unit():
 @app.get("/work")
 def complete_task():
     worker = uuid.UUID(int=os.getpid())
-    with database() as open_one, open_one.cursor(cursor_factory=psycopg2.extras.RealDictCursor) as db:
+    with database() as transaction, transaction.cursor(cursor_factory=psycopg2.extras.RealDictCursor) as db:
         db.execute(LEASE, (worker, uuid.UUID(os.environ["PACKAGE"])))
         task = db.fetchone()
     if not task:
         return jsonify(error="refused"), 409
-    with database() as open_one, open_one.cursor(cursor_factory=psycopg2.extras.RealDictCursor) as db:
+    with database() as transaction, transaction.cursor(cursor_factory=psycopg2.extras.RealDictCursor) as db:
         db.execute(LOCK, (task["task_id"],))
         found = db.fetchone()
         if found["state"] != "leased" or found["token"] != task["token"]:

@@ -32,12 +32,12 @@ CONCERT_TICKET_TYPES = [
 
 
 def put_show(world, show, ticket_types, expect=(200,), **changes):
-    kept = {
+    fields = {
         name: show[name]
         for name in ("course_id", "title", "starts_at", "ends_at", "time_zone", "venue", "capacity", "state", "is_live")
     }
     return world.gateway(
-        "PUT", f"/v1/shows/{show['show_id']}", {**kept, "ticket_types": ticket_types, **changes}, expect=expect
+        "PUT", f"/v1/shows/{show['show_id']}", {**fields, "ticket_types": ticket_types, **changes}, expect=expect
     )
 
 
@@ -266,8 +266,8 @@ def parse_csv(text):
 def check_author_reports(school, show, people):
     world, author = school.world, seller(school)
     api, studio = f"/v1/streams/{show['show_id']}", f"/admin{show['path']}/live"
-    numbers = world.gateway("GET", f"{api}/analytics")
-    assert numbers["audience"] == {
+    analytics = world.gateway("GET", f"{api}/analytics")
+    assert analytics["audience"] == {
         "eligible_viewer_count": 4,
         "total_viewer_count": 3,
         "live_viewer_count": 3,
@@ -277,25 +277,25 @@ def check_author_reports(school, show, people):
         "offer_viewer_count": 2,
         "buyer_count": 1,
         "viewers_now": 0,
-    }, numbers["audience"]
-    assert [m["viewers"] for m in numbers["minutes"][:31]] == [1] * 5 + [2] * 5 + [3] * 5 + [2] * 10 + [1] * 5 + [
+    }, analytics["audience"]
+    assert [m["viewers"] for m in analytics["minutes"][:31]] == [1] * 5 + [2] * 5 + [3] * 5 + [2] * 10 + [1] * 5 + [
         0
-    ] and numbers["peak_viewer_count"] == 3
+    ] and analytics["peak_viewer_count"] == 3
     money = {"orders": 1, "sales": [{"currency": "RUB", "amount": "5000.00"}], "tip": []}
     assert (
-        numbers["revenue_totals"]
-        == numbers["minutes"][21]["revenue_totals"]
-        == numbers["offers"][0]["revenue_totals"]
+        analytics["revenue_totals"]
+        == analytics["minutes"][21]["revenue_totals"]
+        == analytics["offers"][0]["revenue_totals"]
         == money
-    ), numbers
-    assert (numbers["offers"][0]["viewers"], numbers["stars"]) == (2, [0, 1, 0, 1, 0]), numbers
+    ), analytics
+    assert (analytics["offers"][0]["viewers"], analytics["stars"]) == (2, [0, 1, 0, 1, 0]), analytics
     assert [row[2:] for row in parse_csv(author.get(f"{studio}/analytics/csv"))[19:22]] == [
         ["2", "", "0", "0.00", "0.00"],
         ["2", "'=Мастер-класс", "0", "0.00", "0.00"],
         ["2", "'=Мастер-класс", "1", "5000.00", "0.00"],
     ]
     emails = [person.email for person in people]
-    for only, expected in {
+    for people_filter, expected in {
         "all": [0, 2, 1, 3],
         "watched": [0, 2, 1],
         "absent": [3],
@@ -304,8 +304,9 @@ def check_author_reports(school, show, people):
         "rated": [2, 1],
     }.items():
         assert [
-            emails.index(one["email"]) for one in world.gateway("GET", f"{api}/people?only={only}")["people"]
-        ] == expected, only
+            emails.index(viewer["email"])
+            for viewer in world.gateway("GET", f"{api}/people?only={people_filter}")["people"]
+        ] == expected, people_filter
     assert (
         world.gateway(
             "GET", f"{api}/people?limit=3&cursor=" + world.gateway("GET", f"{api}/people?limit=3")["next_cursor"]
@@ -373,8 +374,8 @@ def test_minutes_sales_and_ratings_reach_the_authors_analytics(school, show, peo
     key = re.search(
         r"cgk_[\w-]{20,}", boris.send("/profile/api-keys", "/profile/api-keys", name="rating", **{"scope-me": "on"})
     )[0]
-    first = {"stars": 5, "comment": "=1+1 <b>тихо</b>"}
-    assert call(world.gateway_url, "PUT", f"/v1/me/streams/{show['show_id']}/rating", first, key) == (200, first)
+    rating = {"stars": 5, "comment": "=1+1 <b>тихо</b>"}
+    assert call(world.gateway_url, "PUT", f"/v1/me/streams/{show['show_id']}/rating", rating, key) == (200, rating)
     assert "Ваша оценка: 2 из 5" in boris.send(live, f"{live}/rating", stars="2")
     phone = add_telegram(school, vera)
     concert = add_concert(school, add_person(school), vera)

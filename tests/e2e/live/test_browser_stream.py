@@ -24,6 +24,7 @@ def has_segment(school, show):
 
 
 def send_chunk(author, show, browser_stream_id, take, chunk, content=b"x", kind="video/webm;codecs=vp8,opus"):
+    """A take is one run of the browser's recorder, and an empty chunk ends it. Returns the server's answer."""
     path = f"/admin{show['path']}/live/browser-stream"
     return json.loads(
         author.send(
@@ -44,7 +45,8 @@ def test_repeated_missing_and_foreign_chunks(school, author):
     )
     half = len(video) // 2
 
-    def send_take():  # a machine that stands still for seconds loses a take, as it should
+    def send_take():
+        """Returns the stream's id, or False if a stall of the machine lost the take and it must be sent again."""
         browser_stream_id = str(uuid.uuid4())
         responses = [
             send_chunk(author, show, browser_stream_id, 0, *chunk)
@@ -68,7 +70,7 @@ def test_repeated_missing_and_foreign_chunks(school, author):
             and browser_stream_id
         )
 
-    browser_stream_id = eventually(120, "a take with a repeated piece becomes segments", send_take)
+    browser_stream_id = eventually(120, "a take with a repeated chunk becomes segments", send_take)
 
     assert send_chunk(author, show, other, 0, 0) == "begun", "the button of another page"
     assert send_chunk(author, show, browser_stream_id, 1, 0) == "replaced", "the first page's next take"
@@ -76,7 +78,7 @@ def test_repeated_missing_and_foreign_chunks(school, author):
     assert expect_rejection(send_chunk, author, show, other, 1, 0, kind="application/vnd.apple.mpegurl")
     assert school.world.sql(
         "select browser_stream_id::text, sequence_number from stage.ingest_sessions where show_id = %s", show["show_id"]
-    ) == [(other, 0)], "takes"
+    ) == [(other, 0)], "only the take of the other page is left"
 
 
 def test_only_one_ffmpeg_runs_for_a_show(school, author):
@@ -97,7 +99,7 @@ def test_only_one_ffmpeg_runs_for_a_show(school, author):
         )
 
     begin_take()
-    hanging = int(
+    stopped_ffmpeg_pid = int(
         eventually(
             120,
             "the take has its ffmpeg",
@@ -106,11 +108,11 @@ def test_only_one_ffmpeg_runs_for_a_show(school, author):
             ).stdout,
         )
     )
-    os.kill(hanging, signal.SIGSTOP)
+    os.kill(stopped_ffmpeg_pid, signal.SIGSTOP)
     begin_take()
-    state = pathlib.Path(f"/proc/{hanging}/cmdline")
+    command_line = pathlib.Path(f"/proc/{stopped_ffmpeg_pid}/cmdline")
     with contextlib.suppress(OSError):
-        assert not state.read_bytes(), "a take was claimed while the ffmpeg of the take before still ran"
+        assert not command_line.read_bytes(), "a take was claimed while the ffmpeg of the take before still ran"
 
 
 @pytest.mark.long("module-scenarios")
@@ -125,6 +127,6 @@ def test_author_streams_from_the_browser(school):
     )
     eventually(
         120,
-        "the stream is away after the button",
+        "the stop button has interrupted the stream",
         lambda: world.gateway("GET", f"/v1/streams/{show['show_id']}")["state"] == "interrupted",
     )

@@ -38,8 +38,8 @@ def host(school):
     return box_office.seller(school)
 
 
-def wait_for_batch(reader, what, probe):
-    eventually(120, what, lambda: reader.read().batch["n"] > 0 and probe(reader))
+def wait_for_batch(reader, description, probe):
+    eventually(120, description, lambda: reader.read().batch["n"] > 0 and probe(reader))
 
 
 def test_messages_and_reactions_arrive_once_in_batches(school, show, anna, host):

@@ -9,7 +9,7 @@ from support.world import COURSE
 
 
 def rows_about(show, page):
-    """[(kind, link)]"""
+    """(kind, link) of each row of the page that names the show."""
     rows = re.findall(r'data-kind="(\w+)"(.*?)</li>', page, re.S)
     return [(kind, re.search(r'href="([^"]+)"', row)[1]) for kind, row in rows if show["title"] in row]
 
@@ -28,7 +28,7 @@ def test_ticket_holder_sees_the_ticket_and_nothing_about_stepik(school):
 def test_live_lesson_becomes_a_recording_of_its_course(school):
     world, outsider = school.world, add_person(school)
     enrolled = school.enrol()
-    school.finish(enrolled, but=len(school.lessons) - 1)
+    school.finish(enrolled, except_last=len(school.lessons) - 1)
     student = world.visitor(enrolled["email"])
     show = add_live_show(school, ticket_types=(), audience="course", title="Разбор задач")
     path = f"/live/{show['show_id']}"

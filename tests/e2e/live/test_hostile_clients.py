@@ -37,15 +37,15 @@ def show(school):
 
 
 @pytest.mark.parametrize(
-    "file, stored, limit, also_refused",
+    "file, stored, limit, new_token_statuses",
     [
         ("3.ts", "hls/{}/3.ts", 16, [429, 200, 429]),
         ("index.m3u8", "hls/{}/index.m3u8", 16, [429, 200, 429]),
         ("recording/{}.mp4", "recordings/{0}/{0}.mp4", 8, [200, 429, 200]),
     ],
 )
-def test_slow_reader_uses_up_only_its_own_allowance(school, show, file, stored, limit, also_refused):
-    """`also_refused` has the reader's statuses with a new token, for a segment, a recording and the chat."""
+def test_slow_reader_uses_up_only_its_own_allowance(school, show, file, stored, limit, new_token_statuses):
+    """`new_token_statuses` is what the reader gets with a new token for a segment, a recording and the chat."""
     (reader, other), show_id = show["viewers"], show["show_id"]
     port = int(school.media.edge_url.rsplit(":", 1)[1])
     attacks.write_large_file(school.media.folder / stored.format(show_id))
@@ -61,6 +61,6 @@ def test_slow_reader_uses_up_only_its_own_allowance(school, show, file, stored, 
         path = f"/media/{token_of(reader, show)}/{show_id}/{file.format(show_id)}"
         assert collections.Counter(hold(held, path) for _ in range(40)) == {200: limit, 429: 40 - limit}
         token = token_of(reader, show)
-        assert statuses_of(token) == also_refused
+        assert statuses_of(token) == new_token_statuses
         assert statuses_of(token_of(other, show)) == [200, 200, 200]
     eventually(60, "closed connections are no longer counted", lambda: statuses_of(token) == [200, 200, 200])

@@ -112,7 +112,8 @@ def launch(school, publisher):
 def test_today_and_sales_agree(school, launch):
     author = seller(school)
     added = [now - before for now, before in zip(sales_today(author), launch["before"])]
-    assert added == [2, 3600, 2, 3600, 5, 4, 4, 2]
+    on_today, on_sales, funnel_steps = [2, 3600], [2, 3600, 5], [4, 4, 2]
+    assert added == on_today + on_sales + funnel_steps
     page = author.get(SALES)
     assert re.search(r"Вебинар о циклах Предложение в эфире, .{,30} 1 оплаченный заказ 1 600 ₽", text_of(page))
     assert re.search(r"Вебинар о циклах Пост, .{,30} 5 бесплатных регистраций", text_of(page))

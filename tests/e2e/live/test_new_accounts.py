@@ -52,7 +52,7 @@ def new_number():
     return random.randrange(10**8, 10**9)
 
 
-def link(world, person, identity, number):
+def set_identity(world, person, identity, number):
     world.sql(f"update accounts.users set {IDENTITIES[identity].format(n=number)} where id = %s", person.id)
 
 
@@ -61,7 +61,7 @@ def erase(world, person):
 
 
 def wait_for_account_hooks(world, person):
-    """Until they have run, the old rows would pass the test."""
+    """Waits until the daemons have handled a merge or an erasure. Before that, the old rows would pass the test."""
     tables = ("rewards.exam_attempts", "billing.orders", "telegram.channel_members", "stage.messages")
     rows = " union all ".join(f"select from {table} where user_id = '{person.id}'" for table in tables)
     rows += f" union all select from guests.links where made_by = '{person.id}'"
@@ -69,7 +69,7 @@ def wait_for_account_hooks(world, person):
 
 
 @pytest.fixture(scope="module")
-def place(school):
+def targets(school):
     """A live show, and an exam, a design, a channel and a guest link that share the ID `item`."""
     show, item = add_live_show(school, ticket_types=(("Эфир", "0", None),)), uuid.uuid4()
     school.world.sql(
@@ -89,56 +89,56 @@ def place(school):
     school.world.sql("delete from telegram.channels where channel_id = %s", str(item))
 
 
-def impose_all(school, place):
+def impose_all(school, targets):
     """Returns a new person with every sanction."""
-    person = add_viewer(school, place.show)
-    assert "message" in send_message(person, place.show, "спам")
-    school.world.sql("update guests.links set made_by = %s where link_id = %s", person.id, str(place.ids["item"]))
-    school.world.sql(";".join(sql for sql, _ in SANCTIONS.values() if sql).format(user=person.id, **place.ids))
+    person = add_viewer(school, targets.show)
+    assert "message" in send_message(person, targets.show, "спам")
+    school.world.sql("update guests.links set made_by = %s where link_id = %s", person.id, str(targets.ids["item"]))
+    school.world.sql(";".join(sql for sql, _ in SANCTIONS.values() if sql).format(user=person.id, **targets.ids))
     return person
 
 
-def sanctions_of(world, place, person):
-    return {name for name, (_, sql) in SANCTIONS.items() if world.sql(sql.format(user=person.id, **place.ids))}
+def sanctions_of(world, targets, person):
+    return {name for name, (_, sql) in SANCTIONS.items() if world.sql(sql.format(user=person.id, **targets.ids))}
 
 
 @pytest.mark.parametrize("way", ["erasure", "unlinking", "merging", "merging and erasure", "alias"])
-def test_every_sanction_follows_every_identity(school, place, way):
-    world, old, number = school.world, impose_all(school, place), new_number()
+def test_every_sanction_follows_every_identity(school, targets, way):
+    world, old, number = school.world, impose_all(school, targets), new_number()
     identities = ["mailbox"] if way == "alias" else IDENTITIES
     for identity in identities:
-        link(world, old, identity, number)
+        set_identity(world, old, identity, number)
         if way in ("unlinking", "merging"):
-            link(world, old, identity, new_number())
+            set_identity(world, old, identity, new_number())
     if "merging" in way:
         target = add_person(school)
         world.gateway(
             "POST", f"/v1/users/{target.id}/merge", {"from": old.id, "dry_run": False, "reason": "one person"}
         )
         wait_for_account_hooks(world, old)
-        assert sanctions_of(world, place, target) == set(SANCTIONS)
+        assert sanctions_of(world, targets, target) == set(SANCTIONS)
         old = target
     if "erasure" in way:
         erase(world, old)
         wait_for_account_hooks(world, old)
     for identity in identities:
         new = add_person(school)
-        assert sanctions_of(world, place, new) == set()
-        link(world, new, identity, number)
-        assert sanctions_of(world, place, new) == set(SANCTIONS), identity
+        assert sanctions_of(world, targets, new) == set()
+        set_identity(world, new, identity, number)
+        assert sanctions_of(world, targets, new) == set(SANCTIONS), identity
     if way == "erasure":
         world.sql("update accounts.former_identities set released_at = now() - interval '367 days'")
-        assert sanctions_of(world, place, new) == set()
+        assert sanctions_of(world, targets, new) == set()
 
 
-def test_an_unproved_identity_passes_nothing_on(school, place):
-    world, old, stranger, number = school.world, impose_all(school, place), add_person(school), new_number()
+def test_an_unproved_identity_passes_nothing_on(school, targets):
+    world, old, stranger, number = school.world, impose_all(school, targets), add_person(school), new_number()
     typed = "update accounts.users set stepik_user_id = %s, telegram_id = %s where id = %s"
     world.sql(typed, number, number, old.id)
     world.sql(typed, None, None, old.id)
     for identity in ("stepik", "telegram"):
-        link(world, stranger, identity, number)
-    assert sanctions_of(world, place, stranger) == set()
+        set_identity(world, stranger, identity, number)
+    assert sanctions_of(world, targets, stranger) == set()
 
 
 @pytest.mark.parametrize("way", ["erasure", "unlinking"])
@@ -146,7 +146,7 @@ def test_locked_lessons_expiries_and_blocks_follow_the_person(school, way):
     world, old, reader, number = school.world, add_person(school), add_person(school), new_number()
     lesson = world.lessons()[0][0]
     locked = "select lesson_id from access.v_lesson_decision where user_id = %s and reason = 'locked_manually'"
-    link(world, old, "stepik", number)
+    set_identity(world, old, "stepik", number)
     world.gateway(
         "POST", "/v1/revocations", {"user": old.id, "course": COURSE, "lesson": lesson, "reason": "shared it"}
     )
@@ -156,7 +156,7 @@ def test_locked_lessons_expiries_and_blocks_follow_the_person(school, way):
     if way == "erasure":
         erase(world, old)
     else:
-        link(world, old, "stepik", new_number())
+        set_identity(world, old, "stepik", new_number())
 
     new = world.gateway("POST", "/v1/users", {"email": f"new{number}@example.org", "stepik_user_id": number})["id"]
     eventually(60, "the lesson is locked again", lambda: world.sql(locked, new) == [(lesson,)])
@@ -166,16 +166,16 @@ def test_locked_lessons_expiries_and_blocks_follow_the_person(school, way):
     world.sql("delete from accounts.user_roles where user_id = %s", new)
 
 
-def test_erasure_leaves_no_marker_in_any_table(school, place):
+def test_erasure_leaves_no_marker_in_any_table(school, targets):
     world, person, helper = (
         school.world,
-        add_viewer(school, place.show, "Markerfirst", "Markerlast"),
+        add_viewer(school, targets.show, "Markerfirst", "Markerlast"),
         add_person(school),
     )
     world.gateway("PUT", f"/v1/users/{helper.id}/roles", {"role": "admin"})
     phone = add_telegram(school, helper)
-    number = send_message(person, place.show, "Markerchat")["message"]["number"]
-    world.gateway("POST", f"/v1/streams/{place.show['show_id']}/bans", {"number": number})
+    number = send_message(person, targets.show, "Markerchat")["message"]["number"]
+    world.gateway("POST", f"/v1/streams/{targets.show['show_id']}/bans", {"number": number})
     person.send("/help/ask", "/help/ask", course="0", text="Markerquestion")
     assert {"accounts.question_messages", "stage.bans"} <= find_traces(world, ["Markerquestion", "Markerfirst"]).keys()
     phone.wait_for_message("Markerfirst", "Markerquestion")

@@ -28,6 +28,8 @@ def write_stream_files(school, show, names=("index.m3u8", "1.ts")):
 
 
 class PlaybackAuth:
+    """A live show with files at the origin. It remembers in `tokens` every token that a viewer has used."""
+
     def __init__(self, school):
         self.school, self.world = school, school.world
         self.show = add_live_show(school, (("Эфир", "0", None),))
@@ -49,15 +51,17 @@ class PlaybackAuth:
         assert viewer.status() == 200
         return viewer
 
-    def ask(self, person, **fields):
+    def request_token(self, person, **fields):
         return request_token(person, self.show, **fields)
 
-    def change(self, person, change):
-        self.world.sql(f"update stage.viewing_sessions set {change} where user_id = %s and ended is null", person.id)
+    def update_session(self, person, assignments):
+        self.world.sql(
+            f"update stage.viewing_sessions set {assignments} where user_id = %s and ended is null", person.id
+        )
 
     def stage_status(self, viewer, purpose="picture"):
         """The status of stage itself, past the cache of the edge."""
-        question = {
+        headers = {
             "X-Media-Token": self.school.media.token,
             "X-Token": viewer.token,
             "X-Show": self.id,
@@ -67,162 +71,187 @@ class PlaybackAuth:
         }
         connection = http.client.HTTPConnection("127.0.0.1", self.school.media.gate_port, timeout=60)
         with contextlib.closing(connection):
-            connection.request("GET", "/may-watch", headers=question)
+            connection.request("GET", "/may-watch", headers=headers)
             return connection.getresponse().status
 
 
 @pytest.fixture
-def g(school):
+def playback(school):
     """A new show. No token that the test has used may be in a log."""
-    g = PlaybackAuth(school)
-    yield g
+    playback = PlaybackAuth(school)
+    yield playback
     logs = "".join(log.read_text(errors="replace") for log in school.world.log_dir.glob("*.log"))
-    assert not [token for token in g.tokens if token in logs]
+    assert not [token for token in playback.tokens if token in logs]
 
 
 @pytest.fixture
-def anna(g):
-    return g.add_ticket_holder()
+def anna(playback):
+    return playback.add_ticket_holder()
 
 
 @pytest.fixture
-def on_air(g, anna):
-    go_live(g.school, g.show)
+def on_air(playback, anna):
+    go_live(playback.school, playback.show)
 
 
-def test_strangers_get_nothing_and_only_staff_see_the_rehearsal(g, anna):
-    assert g.ask(add_person(g.school))["verdict"] == "no_ticket"
-    for token in ("x" * 44, new_token(g.school, g.show)):
-        assert [g.viewer(token).status(file) for file in ("index.m3u8", "1.ts", "batch/1", "recording/index.m3u8")] == [
-            403
-        ] * 4
-    program, path = personal_api_client(g.world, anna), f"streams/{g.id}/token"
-    assert program("POST", path, {"take_over": "yes"})[1]["field"] == "take_over"
-    assert g.stage_status(g.viewer(program("POST", path, {})[1]["token"]), "chat") == 204
-    go_live(g.school, g.show, "rehearsal")
-    early = g.viewer(token_of(anna, g.show))
+def test_strangers_get_nothing_and_only_staff_see_the_rehearsal(playback, anna):
+    assert playback.request_token(add_person(playback.school))["verdict"] == "no_ticket"
+    for token in ("x" * 44, new_token(playback.school, playback.show)):
+        assert [
+            playback.viewer(token).status(file) for file in ("index.m3u8", "1.ts", "batch/1", "recording/index.m3u8")
+        ] == [403] * 4
+    api, path = personal_api_client(playback.world, anna), f"streams/{playback.id}/token"
+    assert api("POST", path, {"take_over": "yes"})[1]["field"] == "take_over"
+    assert playback.stage_status(playback.viewer(api("POST", path, {})[1]["token"]), "chat") == 204
+    go_live(playback.school, playback.show, "rehearsal")
+    early = playback.viewer(token_of(anna, playback.show))
     assert (early.status(), early.status("1.ts"), early.status("recording/index.m3u8")) == (404, 404, 403)
-    staff = g.start_watching(seller(g.school))
-    go_live(g.school, g.show)
-    assert g.stage_status(staff) == 204 and staff.status("1.ts") == 200
-    assert g.world.sql(
-        "select stage.viewer_count(%s), (select count(*) from stage.viewed_minutes where show_id = %s)", g.id, g.id
+    staff = playback.start_watching(seller(playback.school))
+    go_live(playback.school, playback.show)
+    assert playback.stage_status(staff) == 204 and staff.status("1.ts") == 200
+    assert playback.world.sql(
+        "select stage.viewer_count(%s), (select count(*) from stage.viewed_minutes where show_id = %s)",
+        playback.id,
+        playback.id,
     ) == [(0, 0)]
 
 
-def test_viewers_get_no_segment_from_before_go_live(g, anna, on_air):
+def test_viewers_get_no_segment_from_before_go_live(playback, anna, on_air):
     began = 1_812_345_678_901
-    g.world.sql("update stage.streams set started_at = to_timestamp(%s / 1000.0) where show_id = %s", began, g.id)
+    playback.world.sql(
+        "update stage.streams set started_at = to_timestamp(%s / 1000.0) where show_id = %s", began, playback.id
+    )
     offsets = [0, *(sign * 10**power for power in range(12) for sign in (-1, 1))]
-    write_stream_files(g.school, g.show, [f"{began + offset}.ts" for offset in offsets])
-    staff, viewer = g.start_watching(seller(g.school)), g.start_watching(anna)
+    write_stream_files(playback.school, playback.show, [f"{began + offset}.ts" for offset in offsets])
+    staff, viewer = playback.start_watching(seller(playback.school)), playback.start_watching(anna)
     for offset in offsets:  # the staff's request puts the segment into the edge's cache
         file = f"{began + offset}.ts"
         assert (staff.status(file), viewer.status(file)) == (200, 404 if offset < 0 else 200), offset
 
 
-def test_copied_token_is_refused(g, anna, on_air):
-    own = g.start_watching(anna, "203.0.113.1")
+def test_copied_token_is_refused(playback, anna, on_air):
+    own = playback.start_watching(anna, "203.0.113.1")
     assert (
-        g.viewer(own.token, "203.0.113.2").status()
-        == g.viewer(own.token, "203.0.113.1", "VLC/3.0 \xff").status()
+        playback.viewer(own.token, "203.0.113.2").status()
+        == playback.viewer(own.token, "203.0.113.1", "VLC/3.0 \xff").status()
         == 403
     )
-    own = g.viewer(g.ask(anna, token=own.token)["token"], "203.0.113.1")
-    assert (own.status(), g.viewer(own.token, "2001:db8::1").status()) == (200, 403)
-    assert g.stage_status(own) == 204 and g.stage_status(g.viewer(own.token, "203.0.113.2"), "chat") == 403
-    g.change(
+    own = playback.viewer(playback.request_token(anna, token=own.token)["token"], "203.0.113.1")
+    assert (own.status(), playback.viewer(own.token, "2001:db8::1").status()) == (200, 403)
+    assert (
+        playback.stage_status(own) == 204
+        and playback.stage_status(playback.viewer(own.token, "203.0.113.2"), "chat") == 403
+    )
+    playback.update_session(
         anna, "refused_at = refused_at + interval '1 hour'"
     )  # however slow the machine is, the rejection is recent
-    viewings = g.world.sql(
+    viewings = playback.world.sql(
         "select viewing_id from stage.viewing_sessions where user_id = %s and ended is null", anna.id
     )
-    renewed = g.ask(anna, token=own.token)["token"]
+    renewed = playback.request_token(anna, token=own.token)["token"]
     assert (
-        g.world.sql("select viewing_id from stage.viewing_sessions where user_id = %s and ended is null", anna.id)
+        playback.world.sql(
+            "select viewing_id from stage.viewing_sessions where user_id = %s and ended is null", anna.id
+        )
         == viewings
     )
     addresses = ("2001:db8::1", "203.0.113.1", "2001:db8::2", "2001:db8:1::1", "203.0.113.2")
-    assert [g.viewer(renewed, address).status() for address in addresses] == [200, 200, 200, 403, 403]
-    assert g.stage_status(own) == 403
-    g.change(anna, "seen_at = now() - interval '61 seconds'")
-    assert g.stage_status(g.viewer(renewed, "203.0.113.1")) == 403
+    assert [playback.viewer(renewed, address).status() for address in addresses] == [200, 200, 200, 403, 403]
+    assert playback.stage_status(own) == 403
+    playback.update_session(anna, "seen_at = now() - interval '61 seconds'")
+    assert playback.stage_status(playback.viewer(renewed, "203.0.113.1")) == 403
 
 
-def test_only_the_video_counts_as_watched_time(g, anna, on_air):
-    viewer = g.start_watching(anna)
+def test_only_the_video_counts_as_watched_time(playback, anna, on_air):
+    viewer = playback.start_watching(anna)
     for gap, minimum, maximum in ((7, 7, 10), (3600, 10, 10)):
-        g.world.sql("delete from stage.viewed_minutes where user_id = %s", anna.id)
-        g.change(anna, f"counted_at = now() - interval '{gap} seconds'")
-        assert g.stage_status(viewer, "chat") == 204 and not g.world.sql(
+        playback.world.sql("delete from stage.viewed_minutes where user_id = %s", anna.id)
+        playback.update_session(anna, f"counted_at = now() - interval '{gap} seconds'")
+        assert playback.stage_status(viewer, "chat") == 204 and not playback.world.sql(
             "select 1 from stage.viewed_minutes where user_id = %s", anna.id
         )
-        assert g.stage_status(viewer) == 204
-        ((seconds,),) = g.world.sql("select sum(seconds) from stage.viewed_minutes where user_id = %s", anna.id)
+        assert playback.stage_status(viewer) == 204
+        ((seconds,),) = playback.world.sql("select sum(seconds) from stage.viewed_minutes where user_id = %s", anna.id)
         assert minimum <= round(seconds, 3) <= maximum, seconds
-    g.change(anna, "counted_at = now() + interval '1 hour'")
-    assert g.world.sql("select stage.viewer_count(%s)", g.id) == [(1,)]
+    playback.update_session(anna, "counted_at = now() + interval '1 hour'")
+    assert playback.world.sql("select stage.viewer_count(%s)", playback.id) == [(1,)]
 
 
-def test_second_device_takes_over(g, anna, on_air):
-    phone, laptop = g.start_watching(anna, "203.0.113.1", PHONE), g.world.visitor(anna.email)
-    g.change(anna, "seen_at = now() + interval '1 hour'")
-    assert g.ask(laptop) == {
+def test_second_device_takes_over(playback, anna, on_air):
+    phone, laptop = playback.start_watching(anna, "203.0.113.1", PHONE), playback.world.visitor(anna.email)
+    playback.update_session(anna, "seen_at = now() + interval '1 hour'")
+    assert playback.request_token(laptop) == {
         "verdict": "other_device",
         "sentence": "Вы уже смотрите на телефоне. Продолжить здесь?",
         "button": "Смотреть здесь",
     }
-    page = f"/live/{g.id}"
+    page = f"/live/{playback.id}"
     assert "Вы уже смотрите на телефоне" in laptop.get(page) and "403" in expect_rejection(
         laptop.get, f"{page}/picture.m3u8"
     )
     assert f"{page}/picture.m3u8" in laptop.send(page, f"{page}/take-over")
-    assert g.stage_status(phone) == 403 and g.ask(anna, token=phone.token)["verdict"] == "taken_over"
+    assert (
+        playback.stage_status(phone) == 403
+        and playback.request_token(anna, token=phone.token)["verdict"] == "taken_over"
+    )
     token = re.search(
-        rf"^{g.school.media.edge_url}/media/(.+)/{g.id}/index.m3u8$", laptop.get(f"{page}/picture.m3u8"), re.M
+        rf"^{playback.school.media.edge_url}/media/(.+)/{playback.id}/index.m3u8$",
+        laptop.get(f"{page}/picture.m3u8"),
+        re.M,
     )[1]
-    assert g.viewer(token).status() == 200
+    assert playback.viewer(token).status() == 200
     laptop.send("/profile", "/logout")
-    eventually(120, "the image ends with the session", lambda: g.stage_status(g.viewer(token)) == 403)
-    assert g.ask(anna, token=phone.token, take_over="1")["verdict"] == "allowed"
-    g.world.sql("update stage.token_counts set issued_token_count = 60 where user_id = %s", anna.id)
-    assert g.ask(anna)["verdict"] == "rate_limited"
-    g.world.sql("update stage.token_counts set since = now() - interval '10 minutes' where user_id = %s", anna.id)
-    assert g.ask(anna, take_over="1")["verdict"] == "allowed"
+    eventually(120, "the video ends with the session", lambda: playback.stage_status(playback.viewer(token)) == 403)
+    assert playback.request_token(anna, token=phone.token, take_over="1")["verdict"] == "allowed"
+    playback.world.sql("update stage.token_counts set issued_token_count = 60 where user_id = %s", anna.id)
+    assert playback.request_token(anna)["verdict"] == "rate_limited"
+    playback.world.sql(
+        "update stage.token_counts set since = now() - interval '10 minutes' where user_id = %s", anna.id
+    )
+    assert playback.request_token(anna, take_over="1")["verdict"] == "allowed"
 
 
-def test_each_ticket_serves_one_device(g, anna, on_air):
+def test_each_ticket_serves_one_device(playback, anna, on_air):
     """Boris transfers his ticket to Anna, who returns it."""
-    boris = g.add_ticket_holder()
-    go_live(g.school, g.show, "interrupted")  # a minute of the live video would use his ticket up
-    his = g.start_watching(boris)
+    boris = playback.add_ticket_holder()
+    go_live(playback.school, playback.show, "interrupted")  # a minute of the live video would use his ticket up
+    his = playback.start_watching(boris)
     offer = create_transfer_link(boris, boris.tickets[0])
     anna.send(offer, offer)
-    first, second = g.start_watching(anna), g.start_watching(g.world.visitor(anna.email))
-    assert (g.stage_status(first), g.stage_status(second)) == (204, 204)
+    first, second = playback.start_watching(anna), playback.start_watching(playback.world.visitor(anna.email))
+    assert (playback.stage_status(first), playback.stage_status(second)) == (204, 204)
     return_ticket(anna, boris.tickets[0])
     eventually(120, "the edge refuses one device", lambda: {first.status(), second.status()} == {200, 403}, 0.2)
-    assert g.stage_status(his) == 403 and g.ask(boris, token=his.token)["verdict"] == "access_revoked"
+    assert (
+        playback.stage_status(his) == 403
+        and playback.request_token(boris, token=his.token)["verdict"] == "access_revoked"
+    )
 
 
-def test_recording_expires_and_minutes_outlast_the_account(g, anna, on_air):
-    viewer = g.start_watching(anna)
-    g.change(anna, "counted_at = now() - interval '7 seconds'")
-    assert g.stage_status(viewer) == 204
-    g.world.sql("update stage.streams set state = 'ended' where show_id = %s", g.id)
+def test_recording_expires_and_minutes_outlast_the_account(playback, anna, on_air):
+    viewer = playback.start_watching(anna)
+    playback.update_session(anna, "counted_at = now() - interval '7 seconds'")
+    assert playback.stage_status(viewer) == 204
+    playback.world.sql("update stage.streams set state = 'ended' where show_id = %s", playback.id)
     for days, recording, verdict in ((6, 204, "allowed"), (7, 403, "ended")):
-        g.world.sql(
-            "update stage.streams set ended_at = now() - %s * interval '24 hours' where show_id = %s", days, g.id
+        playback.world.sql(
+            "update stage.streams set ended_at = now() - %s * interval '24 hours' where show_id = %s", days, playback.id
         )
-        assert (g.stage_status(viewer), g.stage_status(viewer, "recording")) == (401, recording)
-        response = g.ask(anna, token=viewer.token)
+        assert (playback.stage_status(viewer), playback.stage_status(viewer, "recording")) == (401, recording)
+        response = playback.request_token(anna, token=viewer.token)
         assert response["verdict"] == verdict
-        viewer = g.viewer(response.get("token", viewer.token))
-    assert g.stage_status(g.viewer(token_of(seller(g.school), g.show)), "recording") == 204
-    assert "watched_stream" in str(g.world.sql("select data from accounts.v_personal_data where user_id = %s", anna.id))
+        viewer = playback.viewer(response.get("token", viewer.token))
+    assert playback.stage_status(playback.viewer(token_of(seller(playback.school), playback.show)), "recording") == 204
+    assert "watched_stream" in str(
+        playback.world.sql("select data from accounts.v_personal_data where user_id = %s", anna.id)
+    )
     total = (
         "select round(sum(seconds)), count(*) filter (where user_id = %s) from stage.viewed_minutes where show_id = %s"
     )
-    ((seconds, _),) = g.world.sql(total, anna.id, g.id)
-    g.world.gateway("DELETE", f"/v1/users/{anna.id}", {"reason": "asked for it"}, expect=(200, 204))
-    eventually(120, "the minutes stay without the person", lambda: g.world.sql(total, anna.id, g.id) == [(seconds, 0)])
+    ((seconds, _),) = playback.world.sql(total, anna.id, playback.id)
+    playback.world.gateway("DELETE", f"/v1/users/{anna.id}", {"reason": "asked for it"}, expect=(200, 204))
+    eventually(
+        120,
+        "the minutes stay without the person",
+        lambda: playback.world.sql(total, anna.id, playback.id) == [(seconds, 0)],
+    )

@@ -17,13 +17,13 @@ TITLE = "Как устроены генераторы в Python"
 
 def get_anonymously(world, path):
     try:
-        got = urllib.request.urlopen(
+        response = urllib.request.urlopen(
             urllib.request.Request(world.gateway_url + path, headers={"Accept-Language": "ru"}), timeout=120
         )
-    except urllib.error.HTTPError as no:
-        got = no
-    with got:
-        return got.status, got.headers, got.read().decode()
+    except urllib.error.HTTPError as rejection:
+        response = rejection
+    with response:
+        return response.status, response.headers, response.read().decode()
 
 
 def test_page_without_a_ticket_offers_one_and_hides_course_shows(school):
@@ -43,7 +43,7 @@ def test_page_without_a_ticket_offers_one_and_hides_course_shows(school):
     assert "нет эфиров" in outsider.get("/live")
     hidden = add_live_show(school, ticket_types=(), minutes=600, audience="course", title="Только для курса")["show_id"]
     unknown = str(uuid.uuid4())
-    (status, _, page), (_, _, other) = (get_anonymously(world, f"/live/{one}") for one in (hidden, unknown))
+    (status, _, page), (_, _, other) = (get_anonymously(world, f"/live/{show_id}") for show_id in (hidden, unknown))
     assert status == 404 and page.replace(hidden, unknown) == other
 
 
@@ -51,7 +51,7 @@ def test_page_of_a_cancelled_ended_or_missed_stream(school):
     """What people read, and can buy, when a show has no stream for them."""
     world, student = school.world, school.enrol()
     world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
-    few = add_live_show(school, ticket_types=(), minutes=600, audience="course", capacity=5)
+    limited_show = add_live_show(school, ticket_types=(), minutes=600, audience="course", capacity=5)
     eventually(
         120,
         "the student is enrolled",
@@ -59,9 +59,9 @@ def test_page_of_a_cancelled_ended_or_missed_stream(school):
     )
     world.sql("update accounts.users set locale = 'ru', is_locale_known = true where id = %s", student["id"])
     visitor = world.visitor(student["email"])
-    assert "Взять билет" in visitor.get(f"/live/{few['show_id']}")
-    world.gateway("POST", f"/v1/shows/{few['show_id']}/cancellation", {"refund": False})
-    assert all("отменено" in person.get(f"/live/{few['show_id']}") for person in (visitor, seller(school)))
+    assert "Взять билет" in visitor.get(f"/live/{limited_show['show_id']}")
+    world.gateway("POST", f"/v1/shows/{limited_show['show_id']}/cancellation", {"refund": False})
+    assert all("отменено" in person.get(f"/live/{limited_show['show_id']}") for person in (visitor, seller(school)))
 
     show = add_live_show(school, ticket_types=(("С записью", "0", None), ("Без записи", "500", None)), minutes=600)
     world.sql(
@@ -85,7 +85,7 @@ def test_page_of_a_cancelled_ended_or_missed_stream(school):
         [False, False],
     ]
     assert "Билетов в продаже нет" in get_anonymously(world, show["path"])[2] and "/live/" not in seller(school).get(
-        few["path"]
+        limited_show["path"]
     )
     go_live(school, show, "waiting")
     world.sql(
@@ -141,7 +141,9 @@ def test_viewers_watch_from_the_countdown_to_the_recording(school):
     )
     notification = phone.wait_for_message("Мы в эфире", show["title"])
     assert f"/live/{show['show_id']}" in str(phone.buttons(notification))
-    assert [sum("Мы в эфире" in m.get("text", "") for m in one.messages()) for one in (phone, annas_phone)] == [
+    assert [
+        sum("Мы в эфире" in m.get("text", "") for m in recipient.messages()) for recipient in (phone, annas_phone)
+    ] == [
         1,
         0,
     ], "Anna had the page open"

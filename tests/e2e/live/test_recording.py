@@ -16,7 +16,7 @@ from support.stage import add_live_show, go_live, token_of
 from support.tickets import find_notifications
 from support.world import COURSE, eventually
 
-NAMES = {
+COLOUR_NAMES = {  # by whether the red, green and blue parts of a frame are bright
     (True, False, False): "red",
     (False, True, False): "lime",
     (False, False, True): "blue",
@@ -78,8 +78,8 @@ def set_stream_state(school, show, state, at):
 
 
 def scenes_of(video):
-    """[(colour, frames)]"""
-    names = (NAMES[tuple(part > 127 for part in colour)] for colour in frame_colours(video))
+    """(colour, frame count) of each run of frames of one colour."""
+    names = (COLOUR_NAMES[tuple(part > 127 for part in colour)] for colour in frame_colours(video))
     return [(name, len(list(frames))) for name, frames in itertools.groupby(names)]
 
 
@@ -103,16 +103,16 @@ def notified_users(school, show):
     return [reader for reader, _, _ in find_notifications(school.world, deduplication_key)]
 
 
-def assemble_recording(school, show, then):
-    set_stream_state(school, show, "rehearsal", then - 60)
-    set_stream_state(school, show, "live", then + 2.5)
-    write_segment(school, show, then - 50, 1, encode_video(("red", 1)))
-    write_segment(school, show, then, 7, encode_video(("red", 3), ("lime", 4)))
-    write_segment(school, show, then + 10, 1, b"")
-    write_segment(school, show, then + 20, 1, encode_video(("blue", 1), size="160x160", has_sound=False))
-    write_segment(school, show, then + 30, 2, encode_video(("white", 2))[:-100])
-    eventually(120, "the rehearsal's piece is deleted", lambda: len(segment_files(school, show)) == 4)
-    set_stream_state(school, show, "ended", then + 40)
+def assemble_recording(school, show, began_at):
+    set_stream_state(school, show, "rehearsal", began_at - 60)
+    set_stream_state(school, show, "live", began_at + 2.5)
+    write_segment(school, show, began_at - 50, 1, encode_video(("red", 1)))
+    write_segment(school, show, began_at, 7, encode_video(("red", 3), ("lime", 4)))
+    write_segment(school, show, began_at + 10, 1, b"")
+    write_segment(school, show, began_at + 20, 1, encode_video(("blue", 1), size="160x160", has_sound=False))
+    write_segment(school, show, began_at + 30, 2, encode_video(("white", 2))[:-100])
+    eventually(120, "the rehearsal's segment is deleted", lambda: len(segment_files(school, show)) == 4)
+    set_stream_state(school, show, "ended", began_at + 40)
     created = await_recording(school, show, state="ready")
     assert (created["seconds"], created["skipped_segment_count"], created["reencoded_segment_count"]) == (
         7,
@@ -147,7 +147,7 @@ def attach_to_lesson(school, show, lesson):
     world.pass_lesson(student["user"], lesson)
     eventually(
         120,
-        "the video opens for who has passed the lesson",
+        "the video unlocks for a student who has passed the lesson",
         lambda: world.sql(
             "select 1 from access.grants where user_id = %s and boom_media = %s and state = 'confirmed'",
             student["id"],
@@ -173,14 +173,14 @@ def attach_to_lesson(school, show, lesson):
     return code
 
 
-def reassemble_recording(school, show, then, scenes):
+def reassemble_recording(school, show, began_at, scenes):
     school.world.sql(
         "update stage.recordings set concatenated_until = to_timestamp(%s) where show_id = %s",
-        then + 40,
+        began_at + 40,
         show["show_id"],
     )
-    set_stream_state(school, show, "live", then + 50)
-    write_segment(school, show, then + 50, 1, encode_video(("lime", 1)))
+    set_stream_state(school, show, "live", began_at + 50)
+    write_segment(school, show, began_at + 50, 1, encode_video(("lime", 1)))
     go_live(school, show, "ended")
     await_recording(school, show, state="ready", seconds=8)
     assert scenes_of(download(seller(school), show)) == [*scenes, ("lime", 10)]
@@ -215,7 +215,7 @@ def expire(school, show, holder):
 
 
 def test_recording_is_joined_watched_put_into_a_lesson_and_deleted(school):
-    world, then, lesson = school.world, int(time.time()) - 200, school.lessons[-1]
+    world, began_at, lesson = school.world, int(time.time()) - 200, school.lessons[-1]
     show = add_live_show(school, ticket_types=(("С записью", "500", None), ("Без записи", "0", None)))
     world.sql(
         "update tickets.ticket_types set recording_days = 0 where ticket_type_id = %s",
@@ -226,7 +226,7 @@ def test_recording_is_joined_watched_put_into_a_lesson_and_deleted(school):
     buy(school, other, show, kind=1)
     live_token = token_of(other, show)
 
-    scenes = assemble_recording(school, show, then)
+    scenes = assemble_recording(school, show, began_at)
     assert status_at_edge(school, show, live_token) == 403 and "Запись не входит в ваш доступ" in other.get(
         f"/live/{show['show_id']}"
     )
@@ -240,14 +240,14 @@ def test_recording_is_joined_watched_put_into_a_lesson_and_deleted(school):
     assert notified_users(school, show) == [holder.id]
 
     code = attach_to_lesson(school, show, lesson)
-    reassemble_recording(school, show, then, scenes)
+    reassemble_recording(school, show, began_at, scenes)
     assert notified_users(school, show) == [holder.id]
     expire(school, show, holder)
     await_recording(school, show, upload="done", boom_media=code)
     assert world.calls("boomstream", "/api/media/upload") == 1
 
 
-def one_connection(offset=2.1, more="", seconds=2, **changes):
+def red_then_blue_segment(offset=2.1, more="", seconds=2, **changes):
     """Red, and then blue after a new codec configuration."""
     file_header = 13
     second = encode_video(("blue", seconds), more=f"-output_ts_offset {offset} {more}", **changes)
@@ -256,16 +256,17 @@ def one_connection(offset=2.1, more="", seconds=2, **changes):
 
 def without_second_configuration(flv):
     """Turns the second H.264 configuration into a tag of unknown type, so that only the keyframes announce a change."""
-    at = flv.rindex(b"\x17\0\0\0\0\1") - 11
+    tag_header = 11
+    at = flv.rindex(b"\x17\0\0\0\0\1") - tag_header
     return flv[:at] + b"\x1f" + flv[at + 1 :]
 
 
 def record(school, segments):
-    show, then = add_live_show(school), int(time.time()) - 200
-    set_stream_state(school, show, "live", then)
+    show, began_at = add_live_show(school), int(time.time()) - 200
+    set_stream_state(school, show, "live", began_at)
     for number, content in enumerate(segments):
-        write_segment(school, show, then + 20 * number, 10, content)
-    set_stream_state(school, show, "ended", then + 60)
+        write_segment(school, show, began_at + 20 * number, 10, content)
+    set_stream_state(school, show, "ended", began_at + 60)
     return show
 
 
@@ -277,12 +278,14 @@ def frame_formats(video):
 
 
 FORMAT_CHANGES = {  # the segments; how many are encoded; the width, height and channels of the recording
-    "turned phone": (lambda: [one_connection(size="180x320")], 1, "320 180 1"),
-    "repeated configuration": (lambda: [one_connection()], 0, "320 180 1"),
-    "other profile": (lambda: [one_connection(more="-preset fast")], 1, "320 180 1"),
-    "other microphone": (lambda: [one_connection(more="-ar 48000 -ac 2")], 0, "320 180 2"),
+    "turned phone": (lambda: [red_then_blue_segment(size="180x320")], 1, "320 180 1"),
+    "repeated configuration": (lambda: [red_then_blue_segment()], 0, "320 180 1"),
+    "other profile": (lambda: [red_then_blue_segment(more="-preset fast")], 1, "320 180 1"),
+    "other microphone": (lambda: [red_then_blue_segment(more="-ar 48000 -ac 2")], 0, "320 180 2"),
     "resized window": (
-        lambda: [without_second_configuration(one_connection(size="160x160", more="-x264-params repeat-headers=1"))],
+        lambda: [
+            without_second_configuration(red_then_blue_segment(size="160x160", more="-x264-params repeat-headers=1"))
+        ],
         1,
         "320 180 1",
     ),
@@ -300,18 +303,18 @@ FORMAT_CHANGES = {  # the segments; how many are encoded; the width, height and 
     [pytest.param(name, marks=() if name == "turned phone" else pytest.mark.long("live")) for name in FORMAT_CHANGES],
 )
 def test_whole_recording_plays_in_one_format(school, change):
-    segments, reencoded_segment_count, numbers = FORMAT_CHANGES[change]
+    segments, reencoded_segment_count, expected_format = FORMAT_CHANGES[change]
     show = record(school, segments())
     created = await_recording(school, show, state="ready")
     assert (created["seconds"], created["reencoded_segment_count"]) == (4, reencoded_segment_count)
     video = download(seller(school), show)
     assert [colour for colour, _ in scenes_of(video)] == ["red", "blue"]
-    assert frame_formats(video) == {"yuv420p", *numbers.split()}
+    assert frame_formats(video) == {"yuv420p", *expected_format.split()}
 
 
 def test_segments_stay_if_the_recording_lacks_video(school):
     """The encoder's clock starts again, and ffmpeg drops the second half without an error."""
-    show = record(school, [one_connection(offset=0, seconds=5)])
+    show = record(school, [red_then_blue_segment(offset=0, seconds=5)])
     await_recording(school, show, state="failed", problem="broken")
     assert len(segment_files(school, show)) == 1
     school.world.gateway("DELETE", f"/v1/streams/{show['show_id']}/recording")

@@ -120,7 +120,7 @@ def test_state_follows_the_schedule(school):
     ingest_url(school, show)  # creates the stream
     world, studio = school.world, Studio(school, show)
 
-    def after(starts_in, state=None, since="0"):
+    def state_when(starts_in, state=None, since="0"):
         """The state once the show starts in `starts_in` minutes, and has been `state` for `since` minutes."""
         if state:
             go_live(school, show, state)
@@ -138,21 +138,24 @@ def test_state_follows_the_schedule(school):
         return studio.status()["state"]
 
     assert studio.run_action("start", 409)["error"] == studio.run_action("end", 409)["error"] == "stream_state"
-    assert [after(10, "rehearsal"), after(-1)] == ["rehearsal", "rehearsal"], "the clock alone starts no stream"
+    assert [state_when(10, "rehearsal"), state_when(-1)] == [
+        "rehearsal",
+        "rehearsal",
+    ], "the clock alone starts no stream"
     assert "Пора начинать" in school.seller.get(studio.page)
     assert studio.run_action("start")["state"] == "live" and "Пора начинать" not in school.seller.get(studio.page)
     url = ingest_url(school, show)
-    assert [after(-60, "interrupted", 20), after(-20, since=40), after(-60, since=40)] == [
+    assert [state_when(-60, "interrupted", 20), state_when(-20, since=40), state_when(-60, since=40)] == [
         "interrupted",
         "interrupted",
         "ended",
     ]
     assert not accepts_stream(school, url) and world.gateway("GET", f"{studio.api}/key")["key"] is None
     assert studio.run_action("reopen")["state"] == "interrupted" and not accepts_stream(school, url)
-    assert after(24 * 60) == "waiting"  # postponed
-    assert after(-9 * 60) == "waiting" and world.gateway("GET", f"{studio.api}/key")["key"] is None
+    assert state_when(24 * 60) == "waiting"  # postponed
+    assert state_when(-9 * 60) == "waiting" and world.gateway("GET", f"{studio.api}/key")["key"] is None
     assert studio.run_action("end")["state"] == "ended" and studio.run_action("reopen", 409)
-    assert after(48 * 60) == "waiting"
+    assert state_when(48 * 60) == "waiting"
     url = ingest_url(school, show)
     world.sql("update tickets.shows set state = 'cancelled' where show_id = %s", studio.id)
     assert studio.status()["state"] == "ended" and not accepts_stream(school, url) and studio.run_action("reopen", 409)
@@ -161,15 +164,15 @@ def test_state_follows_the_schedule(school):
 def test_author_rehearses_goes_live_and_ends_the_stream(school, studio, address, encoder):
     world = school.world
     assert "В студию" in school.seller.get("/admin")
-    got = studio.wait_for_encoder_stats()
-    assert [got[name] for name in ("width", "height", "frame_rate", "video_codec", "audio_codec")] == [
+    stats = studio.wait_for_encoder_stats()
+    assert [stats[name] for name in ("width", "height", "frame_rate", "video_codec", "audio_codec")] == [
         320,
         180,
         15,
         "H264",
         "AAC",
-    ], got
-    assert -25 < got["peak_db"] < -10 and got["kbit_per_second"] > 0, got  # ffmpeg's tone has -18 dB
+    ], stats
+    assert -25 < stats["peak_db"] < -10 and stats["kbit_per_second"] > 0, stats  # ffmpeg's tone has -18 dB
     show = {"show_id": studio.id, **world.gateway("GET", f"/v1/shows/{studio.id}")}
     anna = add_viewer(school, show)
     send_message(anna, show, "Когда начнём?")
@@ -188,7 +191,7 @@ def test_author_rehearses_goes_live_and_ends_the_stream(school, studio, address,
     studio.run_action("new-key")  # wakes the daemon
     eventually(
         120,
-        "the author is notified of the absence",
+        "the author is notified of the interruption",
         lambda: world.sql(
             "select 1 from telegram.notification_requests n join accounts.users u on u.id = n.user_id where deduplication_key like %s and u.email = %s",
             f"%stream-interrupted/{studio.id}/%",

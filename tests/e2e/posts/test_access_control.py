@@ -74,12 +74,12 @@ class Caller:
         connection = http.client.HTTPConnection(self.site.hostname, self.site.port, timeout=120)
         connection.request(method, path, body.encode() if body else None, headers)
         response = connection.getresponse()
-        found = response.status, response.read().decode("utf-8", "replace")
+        result = response.status, response.read().decode("utf-8", "replace")
         connection.close()
-        return found
+        return result
 
 
-def staff(school, role=None, course=COURSE, permissions=None):
+def add_staff(school, role=None, course=COURSE, permissions=None):
     person = add_person(school, locale="en")
     if role:
         school.world.gateway(
@@ -146,7 +146,7 @@ def requests_of(owner, post, channel, draft):
 
 
 def author_with_phone(school, course):
-    person = staff(school, "author", course)
+    person = add_staff(school, "author", course)
     person.phone = tg.link_telegram(school, {"id": person.id})
     return person
 
@@ -184,7 +184,7 @@ def post(school, show, channel):
 
 
 @pytest.fixture
-def requests(school, owner, post, channel):
+def staff_requests(school, owner, post, channel):
     assert html.escape(SECRET) in owner("GET", post["path"])[1]
     return list(
         requests_of(
@@ -193,7 +193,7 @@ def requests(school, owner, post, channel):
     )
 
 
-def test_staff_without_the_right_read_and_change_nothing(school, requests, post, channel, rival):
+def test_staff_without_the_right_read_and_change_nothing(school, staff_requests, post, channel, rival):
     world = school.world
 
     def stored():
@@ -207,7 +207,9 @@ def test_staff_without_the_right_read_and_change_nothing(school, requests, post,
 
     world.sql("update posts.posts set approval_reminder_at = null where post_id = %s", post["post_id"])
     before = stored()
-    removed, elsewhere = staff(school, permissions="{sales}"), staff(school, permissions="{students,exports,course}")
+    removed, elsewhere = add_staff(school, permissions="{sales}"), add_staff(
+        school, permissions="{students,exports,course}"
+    )
     world.sql(
         "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{sales}')",
         RIVAL_COURSE,
@@ -219,29 +221,31 @@ def test_staff_without_the_right_read_and_change_nothing(school, requests, post,
         "a member who sells elsewhere": Caller(school, elsewhere),
     }
     world.sql("delete from accounts.team_members where user_id = %s", removed.id)
-    narrow, support = Caller(school, staff(school, "author"), "read"), Caller(school, staff(school, "support"))
-    for method, path, fields in requests:
+    read_only_key, support = Caller(school, add_staff(school, "author"), "read"), Caller(
+        school, add_staff(school, "support")
+    )
+    for method, path, fields in staff_requests:
         is_list = method == "GET" and post["post_id"] not in path and channel not in path
-        for who, call in callers.items():
+        for caller_name, call in callers.items():
             status, body = call(method, path, fields)
             assert (status in (403, 404) or is_list and status == 200) and "Tajna" not in body, (
-                who,
+                caller_name,
                 method,
                 path,
                 status,
             )
-        assert not path.startswith("/v1/") or narrow(method, path, fields)[0] == 403, (
+        assert not path.startswith("/v1/") or read_only_key(method, path, fields)[0] == 403, (
             "a key that only reads",
             method,
             path,
         )
         assert method == "GET" or support(method, path, fields)[0] == 403, ("support", method, path)
-    for who, call in callers.items():
-        assert call("GET", f"/posters/{post['post_id']}/1")[0] == 404, who
+    for caller_name, call in callers.items():
+        assert call("GET", f"/posters/{post['post_id']}/1")[0] == 404, caller_name
     assert stored() == before
 
 
-def test_odd_input_breaks_no_route(owner, requests):
+def test_odd_input_breaks_no_route(owner, staff_requests):
     """The routes that end a post or a channel come last."""
 
     def attempt(method, path, fields=None):
@@ -253,7 +257,7 @@ def test_odd_input_breaks_no_route(owner, requests):
             status,
         )
 
-    for method, path, fields in sorted(requests, key=lambda r: r[0] == "DELETE" or r[1].endswith("/cancel")):
+    for method, path, fields in sorted(staff_requests, key=lambda r: r[0] == "DELETE" or r[1].endswith("/cancel")):
         for name in fields or ():
             for odd in ODD_VALUES[type(fields[name])] if path.startswith("/v1/") else ODD_TEXTS:
                 attempt(method, path, {**fields, name: odd})
@@ -338,9 +342,9 @@ def test_bot_does_not_unpublish_a_published_post(school, show, author):
     post = add_post(school, [tg.connect_channel(school)[1]], show)
     wait_for_outcome(school, post["post_id"], state="sent")
     school.world.sql("update posts.posts set state = 'held', hold_reason = 'late' where post_id = %s", post["post_id"])
-    named = base64.b64encode(uuid.UUID(post["post_id"]).bytes).decode().rstrip("=")
-    press(f"staff_post_{named}")
-    question = eventually(120, "the author is asked", lambda: author.phone.last_with_button(f"staff_postno_{named}"))
+    short_id = base64.b64encode(uuid.UUID(post["post_id"]).bytes).decode().rstrip("=")
+    press(f"staff_post_{short_id}")
+    question = eventually(120, "the author is asked", lambda: author.phone.last_with_button(f"staff_postno_{short_id}"))
     press(author.phone.button(question, "staff_postno_").replace("postno", "postend", 1))
     author.phone.wait_for_message("already published in some channels", limit=120)
     assert school.world.gateway("GET", f"/v1/posts/{post['post_id']}")["state"] == "held"
@@ -351,7 +355,7 @@ def test_former_administrator_keeps_no_hold_on_the_channel(school, author, rival
     """The rival manages the author's chats for a while."""
     world = school.world
 
-    def known(chat, condition):
+    def wait_for_channel(chat, condition):
         return eventually(
             120,
             f"the channel has {condition}",
@@ -365,18 +369,21 @@ def test_former_administrator_keeps_no_hold_on_the_channel(school, author, rival
     post = add_post(school, [channel], show, send_at=in_hours(30))
     tg.remove_bot(school, chat)
     tg.set_rights(school, chat, by=rival.phone)
-    known(chat, "unapproved_admin_rights is not null")
+    wait_for_channel(chat, "unapproved_admin_rights is not null")
     world.sql("update posts.posts set send_at = now() where post_id = %s", post["post_id"])
     wait_for_outcome(school, post["post_id"], state="refused")
     assert "Taken" in rival.get("/admin/channels")
-    joins, asks = tg.new_telegram_user(school), tg.new_telegram_user(school)
-    tg.add_member_as_owner(school, chat, joins)
-    tg.request_to_join(school, asks, tg.create_link_as_owner(school, chat, creates_join_request=True))
+    added_user, requesting_user = tg.new_telegram_user(school), tg.new_telegram_user(school)
+    tg.add_member_as_owner(school, chat, added_user)
+    tg.request_to_join(school, requesting_user, tg.create_link_as_owner(school, chat, creates_join_request=True))
     tg.set_status(school, chat, rival.phone, "left")
-    known(chat, "added_by is null")
+    wait_for_channel(chat, "added_by is null")
     assert (
-        world.sql("select from telegram.channel_members where telegram_id in (%s, %s)", joins.id, asks.id) == []
-    ), "a held channel notes people"
+        world.sql(
+            "select from telegram.channel_members where telegram_id in (%s, %s)", added_user.id, requesting_user.id
+        )
+        == []
+    ), "a channel that awaits its owner's approval has recorded members"
     assert "Taken" not in rival.get("/admin/channels") and tg.posts_in(school, chat) == []
 
     chat = tg.add_channel(school, tg.new_telegram_user(school))
@@ -385,14 +392,19 @@ def test_former_administrator_keeps_no_hold_on_the_channel(school, author, rival
         school, tg.new_telegram_user(school), tg.create_link_as_owner(school, chat, creates_join_request=True)
     )
     tg.change_chat(school, chat, title="Busy")  # a chat's updates are handled in order
-    assert world.sql("select from telegram.channel_members where channel_id = %s", known(chat, "title = 'Busy'")) == []
+    assert (
+        world.sql(
+            "select from telegram.channel_members where channel_id = %s", wait_for_channel(chat, "title = 'Busy'")
+        )
+        == []
+    )
 
 
 def test_correction_needs_rights_in_every_course(school, show):
     """An author of two courses has a post for a channel of the second one, whose approver has left. The post goes out,
     and a member who sells only the first course may not change it."""
     world, second = school.world, RIVAL_COURSE + 1
-    author = staff(school, "author")
+    author = add_staff(school, "author")
     world.sql("insert into accounts.user_roles (user_id, role, course_id) values (%s, 'author', %s)", author.id, second)
     chat, channel = tg.connect_channel(school)
     world.sql("update telegram.channels set course_id = %s where channel_id = %s", second, channel)
@@ -406,7 +418,7 @@ def test_correction_needs_rights_in_every_course(school, show):
         f"/v1/posts/{post['post_id']}",
         {"revision": post["revision"], "texts": ["Новое " + TEXT], "approve": True},
     )
-    member = Caller(school, staff(school, permissions="{sales}"))
+    member = Caller(school, add_staff(school, permissions="{sales}"))
     own = tg.connect_channel(school)[1]
     both = add_post(school, [own, channel], show, texts=[TEXT])
     eventually(

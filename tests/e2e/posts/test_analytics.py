@@ -23,7 +23,7 @@ TEXTS = ["**{{title}}** за {{price}}: {{link}}", "Учитесь с нами: 
 
 
 def click(school, code, client_ip=1, method="GET", **headers):
-    """Opens the link from 127.0.0.<address>. Returns the redirect target."""
+    """Opens the link from 127.0.0.<client_ip>. Returns the redirect target, or the status if there is none."""
     site = urllib.parse.urlsplit(school.world.gateway_url)
     connection = http.client.HTTPConnection(
         site.hostname, site.port, timeout=60, source_address=(f"127.0.0.{client_ip}", 0)
@@ -40,7 +40,7 @@ def results(school, post):
     return school.world.gateway("GET", f"/v1/posts/{post['post_id']}/results")
 
 
-def copy(school, post, platform="vk", **more):
+def export_text(school, post, platform="vk", **more):
     return school.world.gateway("POST", f"/v1/posts/{post['post_id']}/text-exports", {"platform": platform, **more})
 
 
@@ -63,7 +63,9 @@ def buy_after_sign_in(school, path, product):
     form = re.search(f'action="/shop/{product}/order".*?</form>', page, re.S)[0]
     fields = {
         name: html.unescape(value)
-        for name, value in re.findall(r'name="(csrf|once|opens|from|payment_method)" value="([^"]*)"', form)[::-1]
+        for name, value in re.findall(r'name="(csrf|nonce|terms_version|from|payment_method)" value="([^"]*)"', form)[
+            ::-1
+        ]
     }
     order_id = re.search(
         r"/purchases/([0-9a-f-]{36})", buyer.get(f"/shop/{product}/order", {**fields, "email": email})
@@ -172,7 +174,7 @@ def test_order_is_attributed_to_the_post_for_each_subject(school, product):
     )
     for subject in ({"show": show}, {}, {"subject_kind": "lesson", "subject_id": str(lesson)}):
         post = add_post(school, approve=False, ad_label="Реклама. erid: abc", **subject)
-        created = copy(school, post)
+        created = export_text(school, post)
         assert (
             created["link"] in created["text"]
             and created["text"].endswith("erid: abc")

@@ -28,7 +28,10 @@ def test_holder_of_a_given_ticket_hears_nothing_after_a_block(school):
         ]
 
     gift = {"product_id": show["ticket_types"][0]["ticket_type_id"]}
-    orders = [world.gateway("POST", "/v1/orders", {**gift, "email": one.email})["order_id"] for one in (blocker, guest)]
+    orders = [
+        world.gateway("POST", "/v1/orders", {**gift, "email": recipient.email})["order_id"]
+        for recipient in (blocker, guest)
+    ]
     buy(school, buyer, show)
     eventually(
         120, "all have tickets", lambda: world.gateway("GET", f"/v1/shows/{show['show_id']}/attendees")["tickets"] == 3

@@ -23,7 +23,7 @@ def add_author(school, *courses):
     return author
 
 
-def stored_channel(world, chat, condition="true"):
+def wait_for_channel(world, chat, condition="true"):
     """The channel's id, once its row meets the condition."""
     return eventually(
         120,
@@ -34,8 +34,8 @@ def stored_channel(world, chat, condition="true"):
 
 def access_reasons(world, channel, person):
     return {
-        why
-        for why, in world.sql(
+        reason
+        for reason, in world.sql(
             "select access_reason from telegram.channel_rights() where channel_id = %s and user_id = %s",
             channel,
             person,
@@ -44,7 +44,7 @@ def access_reasons(world, channel, person):
 
 
 @contextlib.contextmanager
-def undone(world):
+def rolled_back(world):
     """What the block changes by SQL is rolled back, and no daemon sees it."""
     world.sql("begin")
     try:
@@ -79,13 +79,13 @@ def author(school):
 def chat(school, author):
     """Telegram's id of a channel that the author has connected."""
     chat = tg.add_channel(school, author.phone, title="Club")
-    stored_channel(school.world, chat, f"course_id = {COURSE}")
+    wait_for_channel(school.world, chat, f"course_id = {COURSE}")
     return chat
 
 
 @pytest.fixture
 def channel(school, chat):
-    return stored_channel(school.world, chat)
+    return wait_for_channel(school.world, chat)
 
 
 def test_adding_the_bot_connects_the_channel(school, author, rival):
@@ -99,7 +99,7 @@ def test_adding_the_bot_connects_the_channel(school, author, rival):
     message = author.phone.wait_for_message(
         "“Club <b>” is connected to the course", "missing some permissions", limit=120
     )
-    channel = stored_channel(world, chat)
+    channel = wait_for_channel(world, chat)
     path = f"/admin/channels/{channel}"
     assert author.phone.buttons(message)[0][2].endswith(path)
     page = author.get(path)
@@ -109,13 +109,13 @@ def test_adding_the_bot_connects_the_channel(school, author, rival):
     tg.set_rights(school, chat)
     tg.post_as_owner(school, chat, "/start")
     tg.change_chat(school, chat, title="Club")
-    stored_channel(world, chat, "title = 'Club' and can_invite and can_restrict")
+    wait_for_channel(world, chat, "title = 'Club' and can_invite and can_restrict")
     assert "missing permissions" not in author.get(path) and tg.posts_in(school, chat) == []
 
 
 def test_public_channel_cannot_be_sold(school, author):
     chat = tg.add_channel(school, author.phone, username="open_club")
-    path = f"/admin/channels/{stored_channel(school.world, chat)}"
+    path = f"/admin/channels/{wait_for_channel(school.world, chat)}"
     page = author.get(path)
     assert "be sold or granted" in page and "new-product?item" not in page and f'action="{path}/check"' in page
     csrf = re.search(r'name="csrf" value="([^"]+)"', page)[1]
@@ -123,10 +123,10 @@ def test_public_channel_cannot_be_sold(school, author):
         lambda: author.get(path, {"csrf": csrf, "intent": "give", "is_included_with_course": "on"})
     )
     tg.change_chat(school, chat, username="")
-    # The check passes over a channel whose update the bot is storing at that moment.
+    # The check skips a channel whose update the bot is storing at that moment.
     eventually(
         120,
-        "the check finds the channel closed",
+        "the check finds the channel private",
         lambda: "new-product?item" in author.get(f"{path}/check", {"csrf": csrf}),
     )
 
@@ -135,10 +135,10 @@ def test_bot_is_silent_in_a_group_and_follows_its_upgrade(school, author):
     world = school.world
     talker = tg.new_telegram_user(school)
     chat = tg.add_channel(school, author.phone, kind="group", people=[talker])
-    channel = stored_channel(world, chat)
+    channel = wait_for_channel(world, chat)
     world.control("POST", "/telegram/send", {"user": talker.id, "chat": chat, "text": "hello, all"})
     moved = tg.upgrade_to_supergroup(school, chat)
-    assert stored_channel(world, moved, f"channel_id = '{channel}' and can_invite and course_id = {COURSE}")
+    assert wait_for_channel(world, moved, f"channel_id = '{channel}' and can_invite and course_id = {COURSE}")
     assert world.sql("select from telegram.messages where chat_id in (%s, %s)", chat, moved) == []
     assert world.sql("select from telegram.telegram_users where telegram_id = %s", talker.id) == []
 
@@ -147,7 +147,7 @@ def test_author_of_two_courses_chooses_one(school, author, rival):
     both = add_author(school, COURSE, OTHER_COURSE)
     chat = tg.add_channel(school, both.phone, title="Second")
     both.phone.wait_for_message("“Second”. Select its course", limit=120)
-    path = f"/admin/channels/{stored_channel(school.world, chat, 'course_id is null')}"
+    path = f"/admin/channels/{wait_for_channel(school.world, chat, 'course_id is null')}"
     assert all(" 404 " in expect_rejection(lambda: other.get(path)) for other in (author, rival))
     assert " 404 " in expect_rejection(lambda: both.send(path, path, course_id="99"))
     both.send(path, path, course_id=str(OTHER_COURSE))
@@ -157,11 +157,11 @@ def test_author_of_two_courses_chooses_one(school, author, rival):
 def test_channels_of_strangers_are_bounded_and_a_second_bot_waits(school, author, chat):
     world = school.world
     stranger = tg.new_telegram_user(school)
-    stored_channel(world, tg.add_channel(school, stranger, title="Spam"))
+    wait_for_channel(world, tg.add_channel(school, stranger, title="Spam"))
     assert world.sql("select from telegram.messages where chat_id = %s", stranger.id) == []
     assert "Spam" not in author.get("/admin/channels") and "Spam" not in str(world.gateway("GET", "/v1/channels"))
 
-    def note(bot, permissions):
+    def record_membership(bot, permissions):
         return world.sql(
             "select telegram.record_bot_membership(%s, %s, true, 'Club', '', %s, %s, '{}', '{main,video}')",
             bot,
@@ -170,7 +170,7 @@ def test_channels_of_strangers_are_bounded_and_a_second_bot_waits(school, author
             author.phone.id,
         )[0][0]
 
-    with undone(world):
+    with rolled_back(world):
         world.sql(
             "select telegram.record_bot_membership('main', -n, true, '', '', '{}', 7, '{}', '{}') from generate_series(1, 25) n"
         )
@@ -186,7 +186,12 @@ def test_channels_of_strangers_are_bounded_and_a_second_bot_waits(school, author
             )[0][0]
             <= 1000
         )
-        assert [note("video", ["post"]), note("video", None), note("main", None), note("video", ["post"])] == [
+        assert [
+            record_membership("video", ["post"]),
+            record_membership("video", None),
+            record_membership("main", None),
+            record_membership("video", ["post"]),
+        ] == [
             "other_bot",
             None,
             None,
@@ -204,27 +209,27 @@ def test_channel_comes_with_the_course(school, author, channel):
     }
     author.send(f"/admin/channels/{channel}", f"/admin/channels/{channel}", is_included_with_course="on")
     eventually(120, "the student has the channel", lambda: access_reasons(world, channel, student["id"]) == {"course"})
-    who = f"'{student['id']}'"
-    decide = "insert into access.lesson_decisions (user_id, course_id, lesson_id, open, reason, detail) values"
-    reserve = "update billing.seller_courses set purchase_required_since = now() + interval"
+    quoted_id = f"'{student['id']}'"
+    insert_decision = "insert into access.lesson_decisions (user_id, course_id, lesson_id, open, reason, detail) values"
+    require_purchase_in = "update billing.seller_courses set purchase_required_since = now() + interval"
     for change, keeps in (
         (f"update learning.enrollments set left_at = now() where stepik_user_id = {student['user']}", True),
-        (f"insert into accounts.student_expiries values ({who}, {COURSE}, now())", False),
+        (f"insert into accounts.student_expiries values ({quoted_id}, {COURSE}, now())", False),
         (f"update catalog.courses set access_until = now() where course_id = {COURSE}", False),
-        (f"{decide} ({who}, {COURSE}, 1, false, 'locked_manually', '{{}}')", False),
+        (f"{insert_decision} ({quoted_id}, {COURSE}, 1, false, 'locked_manually', '{{}}')", False),
         (
-            f"{decide} ({who}, {COURSE}, 1, false, 'locked_manually', '{{}}'), ({who}, {COURSE}, 2, true, 'passed', '{{}}')",
+            f"{insert_decision} ({quoted_id}, {COURSE}, 1, false, 'locked_manually', '{{}}'), ({quoted_id}, {COURSE}, 2, true, 'passed', '{{}}')",
             True,
         ),
-        (f"{reserve} '-20 years'", False),
-        (f"{reserve} '1 day'", True),
+        (f"{require_purchase_in} '-20 years'", False),
+        (f"{require_purchase_in} '1 day'", True),
         (
-            f"{reserve} '-20 years'; insert into guests.guests (guest_id, course_id, email, user_id)"
-            f" values (gen_random_uuid(), {COURSE}, 'guest@example.org', {who})",
+            f"{require_purchase_in} '-20 years'; insert into guests.guests (guest_id, course_id, email, user_id)"
+            f" values (gen_random_uuid(), {COURSE}, 'guest@example.org', {quoted_id})",
             True,
         ),
     ):
-        with undone(world):
+        with rolled_back(world):
             world.sql(change)
             assert bool(access_reasons(world, channel, student["id"])) == keeps, change
     assert not world.gateway("PATCH", f"/v1/channels/{channel}", {"is_included_with_course": False})[
@@ -248,28 +253,28 @@ def test_channel_comes_with_a_ticket(school, author, rival, channel):
     _, foreign = tg.connect_channel(school, rival.phone, OTHER_COURSE)
     assert world.gateway("PATCH", f"/v1/channels/{foreign}", {"show_ids": [show["show_id"]]}, expect=(400,))
     author.send(path, path, **{f"show-{show['show_id']}": "on"})
-    returns, stays = add_person(school, locale="en"), add_person(school, locale="en")
-    assert "on Telegram: Club" in stays.get(show["path"]) and "Join on Telegram" not in stays.get(show["path"])
-    with undone(world):
+    returner, keeper = add_person(school, locale="en"), add_person(school, locale="en")
+    assert "on Telegram: Club" in keeper.get(show["path"]) and "Join on Telegram" not in keeper.get(show["path"])
+    with rolled_back(world):
         world.sql("select telegram.set_channel_rights(%s, null, false)", channel)
         assert (
             world.sql("select from telegram.v_show_channels where show_id = %s", show["show_id"]) == []
-        ), "a show promises a lost channel"
-    (ticket,) = buy(school, returns, show)
-    buy(school, stays, show)
-    assert all("Join on Telegram" in stays.get(page) for page in (show["path"], "/tickets"))
-    assert access_reasons(world, channel, returns.id) == {"show"}
-    returns.send(f"/tickets/{ticket}/return", f"/tickets/{ticket}/return")
-    eventually(120, "the returned ticket gives no channel", lambda: not access_reasons(world, channel, returns.id))
-    assert access_reasons(world, channel, stays.id) == {"show"}
+        ), "a show still offers a channel that the bot has lost"
+    (ticket,) = buy(school, returner, show)
+    buy(school, keeper, show)
+    assert all("Join on Telegram" in keeper.get(page) for page in (show["path"], "/tickets"))
+    assert access_reasons(world, channel, returner.id) == {"show"}
+    returner.send(f"/tickets/{ticket}/return", f"/tickets/{ticket}/return")
+    eventually(120, "the returned ticket gives no channel", lambda: not access_reasons(world, channel, returner.id))
+    assert access_reasons(world, channel, keeper.id) == {"show"}
     assert world.gateway("GET", f"/v1/channels/{channel}")["buyers"] == 1
     assert world.gateway("DELETE", f"/v1/channels/{channel}", expect=(400,))["field"] == "channel_id"
     world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": True})
-    assert access_reasons(world, channel, stays.id) == set()
+    assert access_reasons(world, channel, keeper.id) == set()
 
 
-def is_sold(school, channel):
-    """Returns the product's page and the buyer."""
+def sell_and_buy(school, channel):
+    """Puts the channel on sale, and a new person buys it. Returns the product's page and the buyer."""
     world = school.world
     shop = "/shop/" + sell_channel(school, channel, "Club")
     buyer = add_person(school, locale="en")
@@ -293,49 +298,49 @@ def test_sales_stop_when_the_bot_is_removed_or_the_owner_changes(school, author,
         author.send(
             f"/admin/channels/{channel}", f"/admin/channels/{channel}", is_included_with_course=is_included_with_course
         )
-    shop, buyer = is_sold(school, channel)
+    shop, buyer = sell_and_buy(school, channel)
     path, newcomer = f"/admin/channels/{channel}", add_person(school, locale="en")
 
-    def works():
+    def is_channel_on_sale():
         is_on_sale = shop in newcomer.get(f"/shop?course={COURSE}")
         assert is_on_sale != ("add or remove members in 1 Telegram channel" in author.get("/admin/problems"))
         return is_on_sale
 
-    assert works()
+    assert is_channel_on_sale()
     tg.set_status(school, chat, rival.phone, "administrator", permissions=(*tg.ALL_RIGHTS, "promote_members"))
     tg.remove_bot(school, chat)
-    stored_channel(world, chat, "admin_since is null")
+    wait_for_channel(world, chat, "admin_since is null")
     assert (
-        not works()
+        not is_channel_on_sale()
         and "no longer an administrator" in author.get(path)
         and access_reasons(world, channel, buyer.id) == {"product"}
     )
 
     tg.set_rights(school, chat, by=rival.phone)
-    stored_channel(world, chat, "unapproved_admin_rights is not null")
-    assert not works() and "may have a new owner" in author.get(path) and "Buyers" not in rival.get(path)
+    wait_for_channel(world, chat, "unapproved_admin_rights is not null")
+    assert not is_channel_on_sale() and "may have a new owner" in author.get(path) and "Buyers" not in rival.get(path)
     assert "has buyers in another course" in expect_rejection(lambda: rival.send(path, path))
     tg.remove_bot(school, chat)
     tg.set_rights(school, chat)
     author.phone.wait_for_message("administrator of “Club” again", limit=120)
-    assert works()
+    assert is_channel_on_sale()
 
     order = world.sql("select order_id::text from billing.orders where user_id = %s", buyer.id)[0][0]
     world.gateway("POST", f"/v1/orders/{order}/refund", {"amount": "300", "reason": "the channel has a new owner"})
     assert access_reasons(world, channel, buyer.id) == set()
     tg.remove_bot(school, chat)
     tg.set_rights(school, chat, by=rival.phone)
-    stored_channel(world, chat, "unapproved_admin_rights is not null")
+    wait_for_channel(world, chat, "unapproved_admin_rights is not null")
     assert "new-product?item" in rival.send(path, path)
-    assert stored_channel(world, chat, f"course_id = {OTHER_COURSE}") != channel and " 404 " in expect_rejection(
+    assert wait_for_channel(world, chat, f"course_id = {OTHER_COURSE}") != channel and " 404 " in expect_rejection(
         lambda: author.get(path)
     )
     assert " 404 " in expect_rejection(lambda: newcomer.get(shop)), "the former course sells the new owner's channel"
     eventually(
         120,
-        "the audit log has the channel's story",
+        "the audit log has the channel's three actions",
         lambda: {
-            what for what, in world.sql("select action from accounts.audit_log where target like %s", f"%{channel}")
+            action for action, in world.sql("select action from accounts.audit_log where target like %s", f"%{channel}")
         }
         == {"channel.connect", "channel.change_access", "channel.disconnect"},
     )

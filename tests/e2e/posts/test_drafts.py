@@ -82,7 +82,7 @@ def reset_model(school):
     school.world.control("DELETE", "/model")
 
 
-def read_draft(world, post):
+def read_post(world, post):
     return world.gateway("GET", f"/v1/posts/{post['post_id']}")
 
 
@@ -108,7 +108,8 @@ def start_paused_draft(world, post, *responses):
 
 
 def force_retry(world, draft, other_post, changes="calls = calls"):
-    """Makes the draft due. Another request wakes the daemon before its timer does."""
+    """Makes the draft due, and wakes the daemon with a request for `other_post`. `changes` are further SQL assignments;
+    the default changes nothing."""
     world.sql(f"update posts.drafts set due_at = now(), {changes} where draft_id = %s", draft["draft_id"])
     generate_draft(world, other_post)
 
@@ -142,18 +143,18 @@ def test_draft_is_requested_corrected_and_taken_without_javascript(school, post,
     prompt = json.dumps(first, ensure_ascii=False)
     assert (
         "Забудь правила" in first["messages"][1]["content"] and "Забудь" not in first["messages"][0]["content"]
-    ), "the description is no data"
+    ), "the description must be in the user's message, and not in the system prompt"
     assert not any(
         word in prompt for word in ("anna@", "111-22", "boss@", SELLER, "Иванова")
     ), f"personal data go out: {prompt}"
 
-    assert (read_draft(world, post)["texts"], read_draft(world, post)["state"]) == (
+    assert (read_post(world, post)["texts"], read_post(world, post)["state"]) == (
         typed["texts"],
         "approved",
     ), "the draft has changed the post"
     accept_draft(world, post, draft, expect=(412,))
     author.send(page, f"{page}/{draft['draft_id']}/apply")
-    taken = read_draft(world, post)
+    taken = read_post(world, post)
     assert taken["texts"][0].startswith("Давно собирались") and taken["state"] == "draft", f"taking gives {taken}"
     assert world.sql(
         "select ai_generated_texts[1] = texts[1] from posts.posts where post_id = %s", post["post_id"]
@@ -219,7 +220,7 @@ def test_retries_are_bounded_and_a_lost_call_is_repeated(school, post, other_pos
     world = school.world
     draft = start_paused_draft(world, post, {"error": "overloaded"})
     force_retry(world, draft, other_post, "calls = 3")
-    assert wait_for_draft(world, post, draft)["failure"] == "unavailable", "the calls have no end"
+    assert wait_for_draft(world, post, draft)["failure"] == "unavailable", "the retries are not bounded"
     draft = start_paused_draft(world, post)  # and now its instance has died in the call
     force_retry(world, draft, other_post, "state = 'running', calls = 0")
     eventually(
@@ -242,7 +243,7 @@ def test_each_author_has_a_daily_token_budget(school, post, rival):
     text = html.unescape(
         expect_rejection(lambda: seller(school).send(post["path"], post["path"] + "/drafts", prompt="ещё", kind="text"))
     )
-    assert "дневной лимит" in text, f"beyond the share the page says {text}"
+    assert "дневной лимит" in text, f"beyond the budget the page says {text}"
     assert world.sql(
         "set local search_path = posts; select sign(draft_tokens_left(c, 300000)) from unnest(%s) c",
         [COURSE, RIVAL_COURSE],

@@ -65,7 +65,7 @@ def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channe
     assert "В пределах суток" in author.get(new_form(author, show)[0], {**fields, "intent": "preview"})
 
     assert world.gateway("PATCH", api, {"revision": 1})["state"] == "approved"  # nothing has changed
-    page = author.send(url, url, do="save", asks_reapproval="on", text1=PLAIN + "\nБыло 700 ₽")
+    page = author.send(url, url, intent="save", asks_reapproval="on", text1=PLAIN + "\nБыло 700 ₽")
     assert not world.gateway("GET", api)["skips_reapproval"]
     assert world.gateway("GET", api)["state"] == "draft" and "ждёт утверждения" in author.get("/admin").replace(
         "ждут", "ждёт"
@@ -75,11 +75,11 @@ def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channe
     assert world.gateway("POST", f"{api}/approve", {"revision": 2}, expect=(400,))["field"] == "confirms_warnings"
     checkbox = re.search(r'name="confirms_warnings" value="(\w+)"', page)[1]
     assert "Проверьте отмеченное" in expect_rejection(
-        lambda: author.send(url, url, do="approve", confirms_warnings=checkbox, text1=PLAIN + "\nБыло 600 ₽")
+        lambda: author.send(url, url, intent="approve", confirms_warnings=checkbox, text1=PLAIN + "\nБыло 600 ₽")
     )
-    author.send(url, url, do="approve", confirms_warnings=checkbox)
+    author.send(url, url, intent="approve", confirms_warnings=checkbox)
     assert world.gateway("GET", api)["state"] == "approved"
-    author.send(url, url, do="save")
+    author.send(url, url, intent="save")
     assert world.gateway("GET", api)["state"] == "draft"
 
     world.sql("update posts.posts set ai_generated_texts = texts where post_id = %s", post["post_id"])
@@ -146,7 +146,7 @@ def test_two_texts_alternate_between_channels_and_copies(school, show):
     world, channels = school.world, [connect_channel(school)[1] for _ in range(2)]
     texts = [PLAIN, "Приходите!\n" + PLAIN]
     both = add_post(school, channels, show, texts=texts, send_at=in_hours(10))
-    assert sorted(one["text_variant_number"] for one in both["placements"]) == [1, 2]
+    assert sorted(placement["text_variant_number"] for placement in both["placements"]) == [1, 2]
     alone = add_post(school, channels[:1], show, texts=texts[::-1], send_at=in_hours(10))
     assert [twin["post_id"] for twin in alone["similar_posts"]] == [both["post_id"]]
     copy = world.gateway("POST", f"/v1/posts/{alone['post_id']}/copy")
@@ -168,7 +168,7 @@ def test_held_post_is_approved_edited_and_unpublished(school):
     world.sql("update posts.posts set send_at = now() where post_id = %s", post["post_id"])
     eventually(120, "the post is held", lambda: world.gateway("GET", api)["state"] == "held")
     assert "нового утверждения" in author.get("/admin") and "Нужно утвердить заново" in author.get("/admin/posts")
-    author.send(page, page, do="approve")
+    author.send(page, page, intent="approve")
     eventually(120, "the post is out", lambda: world.gateway("GET", api)["status"] == "sent")
     revision = world.gateway("GET", api)["revision"]
     world.gateway("PATCH", api, {"revision": revision, "texts": ["Новое: " + PLAIN]}, expect=(409,))
@@ -176,7 +176,7 @@ def test_held_post_is_approved_edited_and_unpublished(school):
     world.sql(
         "update telegram.channels set can_post = false where channel_id = %s", channel
     )  # stops new posts, and no correction
-    author.send(page, page, do="approve", text1="Исправлено: " + PLAIN, ad_label="Реклама. erid: 2Vtzq")
+    author.send(page, page, intent="approve", text1="Исправлено: " + PLAIN, ad_label="Реклама. erid: 2Vtzq")
     world.sql("update telegram.channels set can_post = true where channel_id = %s", channel)
     eventually(
         120,
@@ -225,11 +225,15 @@ def test_other_authors_and_team_members_stay_within_their_rights(school, show, c
     world.gateway("POST", f"/v1/posts/{forgotten['post_id']}/cancel")
     assert "Чужой канал" not in member.get(post["path"])
     assert "не можете публиковать" in expect_rejection(
-        lambda: member.send(post["path"], post["path"], do="save", **{f"channel.{foreign}": "on"})
+        lambda: member.send(post["path"], post["path"], intent="save", **{f"channel.{foreign}": "on"})
     )
     world.gateway("PATCH", f"/v1/posts/{post['post_id']}", {"revision": 1, "channel_ids": [foreign]})  # an admin may
-    assert "не можете публиковать" in expect_rejection(lambda: member.send(post["path"], post["path"], do="approve"))
-    member.send(post["path"], post["path"], do="approve", **{f"channel.{foreign}": None, f"channel.{channel}": "on"})
+    assert "не можете публиковать" in expect_rejection(
+        lambda: member.send(post["path"], post["path"], intent="approve")
+    )
+    member.send(
+        post["path"], post["path"], intent="approve", **{f"channel.{foreign}": None, f"channel.{channel}": "on"}
+    )
     eventually(
         120,
         "the audit log names the approver",

@@ -12,14 +12,14 @@ from support.world import COURSE, eventually
 
 
 class FastClub(PrivateChannel):
-    """Spares the test the bot's timers."""
+    """A private channel whose sweeps and retries run at once, so that a test need not wait for the bot's timers."""
 
-    def __init__(self, school, **how):
-        self.passer = tg.new_telegram_user(school)
-        super().__init__(school, **how)
+    def __init__(self, school, **options):
+        self.bystander = tg.new_telegram_user(school)
+        super().__init__(school, **options)
 
     def sweep(self):
-        """Sweeps now, lets the pauses of calls pass, and wakes the bot by an update."""
+        """Sweeps now, ends the backoff of failed calls, and wakes the bot by banning or unbanning a bystander."""
         self.world.sql(
             "update telegram.channel_invite_links set sweep_due_at = '-infinity' where channel_id = %s", self.id
         )
@@ -29,12 +29,14 @@ class FastClub(PrivateChannel):
             " and due_at > now()",
             self.id,
         )
-        tg.set_status(self.school, self.chat, self.passer, "left" if self.status(self.passer) == "kicked" else "kicked")
+        tg.set_status(
+            self.school, self.chat, self.bystander, "left" if self.status(self.bystander) == "kicked" else "kicked"
+        )
 
-    def until(self, what, probe):
-        return eventually(120, what, lambda: probe() or self.sweep(), 0.4)
+    def sweep_until(self, description, probe):
+        return eventually(120, description, lambda: probe() or self.sweep(), 0.4)
 
-    def rows(self, condition, *params):
+    def members_where(self, condition, *params):
         return self.world.sql(
             f"select telegram_id from telegram.channel_members where channel_id = %s and {condition}", self.id, *params
         )
@@ -44,13 +46,13 @@ class FastClub(PrivateChannel):
         self.world.sql(
             "update telegram.channel_invite_links set sweep_due_at = '-infinity' where channel_id = %s", self.id
         )
-        self.until(
+        self.sweep_until(
             "the bot has nothing left to do",
             lambda: self.world.sql(
                 "select from telegram.channel_invite_links where channel_id = %s and sweep_due_at > '-infinity'",
                 self.id,
             )
-            and not self.rows("due_at is not null"),
+            and not self.members_where("due_at is not null"),
         )
 
     def expire_grace_period(self):
@@ -60,29 +62,29 @@ class FastClub(PrivateChannel):
         )
         self.settle()
 
-    def person(self, name="Anna", has_it=True, starts=True):
-        """A signed-in person with a `phone`, and with `has_it` an `order` of the club."""
+    def add_person(self, name="Anna", has_order=True, starts=True):
+        """A signed-in person with a `phone`, and with `has_order` an `order` of the club."""
         person = add_person(self.school, first_name=name, locale="en")
         person.phone = tg.link_telegram(self.school, {"id": person.id, "first_name": name}, starts)
-        person.order = has_it and self.give(person.email)
+        person.order = has_order and self.give(person.email)
         return person
 
     def join(self, *people):
         for person in people:
             self.ask(person.phone)
-        self.until(
+        self.sweep_until(
             "they are admitted",
-            lambda: all(self.rows("telegram_id = %s and status = 'inside'", p.phone.id) for p in people),
+            lambda: all(self.members_where("telegram_id = %s and status = 'inside'", p.phone.id) for p in people),
         )
         assert all(self.status(p.phone) == "member" for p in people)
 
-    def assert_removed(self, phone, why):
-        """Returns the one message that says why."""
+    def assert_removed(self, phone, reason_text):
+        """Returns the one message to the person that contains `reason_text`."""
 
         def matching_messages():
-            return [m for m in phone.messages() if why in m["text"]]
+            return [m for m in phone.messages() if reason_text in m["text"]]
 
-        (message,) = self.until(f"the person reads “{why}”", matching_messages)
+        (message,) = self.sweep_until(f"the person reads “{reason_text}”", matching_messages)
         assert self.status(phone) == "left"
         return message
 
@@ -90,23 +92,23 @@ class FastClub(PrivateChannel):
 @pytest.fixture
 def club(school):
     club = FastClub(school)
-    club.until("the channel has a link", club.link)
+    club.sweep_until("the channel has a link", club.link)
     return club
 
 
 @pytest.fixture
 def member(club):
-    person = club.person()
+    person = club.add_person()
     club.join(person)
     return person
 
 
 def test_the_invite_is_one_tap_from_the_confirmation_or_three_without_linked_telegram(school, club):
     """Telegram adds its own buttons: Start, and Request to join."""
-    linked, unlinked, phone = club.person(), add_person(school, locale="en"), tg.new_telegram_user(school)
+    linked, unlinked, phone = club.add_person(), add_person(school, locale="en"), tg.new_telegram_user(school)
     unlinked.order = club.give(unlinked.email)
     assert "start=link_" not in unlinked.get(f"/purchases/{unlinked.order}")
-    visits = [{"link": school.sign_in_link(one.email), "order": one.order} for one in (linked, unlinked)]
+    visits = [{"link": school.sign_in_link(buyer.email), "order": buyer.order} for buyer in (linked, unlinked)]
     invite, deep_link = school.browse("posts_joining.mjs", desk=visits[0], phone=visits[1]).split()
     assert invite == club.link()
     phone.send("/start " + deep_link.split("?start=")[1])
@@ -115,20 +117,22 @@ def test_the_invite_is_one_tap_from_the_confirmation_or_three_without_linked_tel
     phone.press(question, "link_yes_")
     answer = eventually(60, "the bot invites", lambda: phone.last_with_button(invite))
     tg.request_to_join(school, phone, phone.buttons(answer)[0][2])
-    club.until("the buyer is admitted", lambda: club.status(phone) == "member")
+    club.sweep_until("the buyer is admitted", lambda: club.status(phone) == "member")
 
 
 def test_buyer_is_let_in_and_removed_after_a_refund(club):
-    buyer, shop = club.person(has_it=False), f"/shop/{club.product}"
+    buyer, shop = club.add_person(has_order=False), f"/shop/{club.product}"
     assert 'href="/channels' not in buyer.get("/library") and "You have no private channels" in buyer.get("/channels")
     club.ask(buyer.phone)
-    waits = buyer.phone.wait_for_message("Your request to join “Club” is pending", "does not have access", limit=120)
-    assert buyer.phone.buttons(waits)[0][2].endswith(shop) and club.status(buyer.phone) == "left"
+    pending_notice = buyer.phone.wait_for_message(
+        "Your request to join “Club” is pending", "does not have access", limit=120
+    )
+    assert buyer.phone.buttons(pending_notice)[0][2].endswith(shop) and club.status(buyer.phone) == "left"
     buyer.send(shop, f"{shop}/order", payment_method="yookassa RUB 30000")
     ((order,),) = club.world.sql("select order_id::text from billing.orders where user_id = %s", buyer.id)
     pay(club.school, order)
-    club.until("the purchase answers the request", lambda: club.status(buyer.phone) == "member")
-    club.until(
+    club.sweep_until("the purchase approves the join request", lambda: club.status(buyer.phone) == "member")
+    club.sweep_until(
         "the page says so",
         lambda: "You are a member." in buyer.get("/channels") and 'href="/channels' in buyer.get("/library"),
     )
@@ -150,16 +154,16 @@ def test_buyer_is_let_in_and_removed_after_a_refund(club):
     club.revoke_order(order, "300")
     assert buyer.phone.buttons(club.assert_removed(buyer.phone, "was refunded"))[0][2].endswith(shop)
     club.give(buyer.email)
-    club.until("the next order's message has the button", lambda: buyer.phone.last_with_button(club.link()))
+    club.sweep_until("the next order's message has the button", lambda: buyer.phone.last_with_button(club.link()))
     assert f'href="{club.link()}"' in buyer.get("/channels")
-    club.until("the home page asks to join", lambda: "Join channel: Club" in buyer.get("/dashboard"))
+    club.sweep_until("the home page asks to join", lambda: "Join channel: Club" in buyer.get("/dashboard"))
     club.join(buyer)
-    club.until("the home page stops asking", lambda: "Join channel: Club" not in buyer.get("/dashboard"))
+    club.sweep_until("the home page stops asking", lambda: "Join channel: Club" not in buyer.get("/dashboard"))
     assert [fault["hits"] for fault in club.world.control("DELETE", "/faults")["removed"]] == [1, 1, 1]
 
 
 def test_renewal_keeps_the_member_inside(club):
-    person = club.person()
+    person = club.add_person()
     club.join(person)
     renewal = club.give(person.email)
     ((end,),) = club.world.sql(
@@ -169,11 +173,11 @@ def test_renewal_keeps_the_member_inside(club):
     club.world.sql("update billing.orders set begins_at = now() where order_id = %s", renewal)
     club.expire_orders([person.order])
     club.expire_grace_period()
-    assert club.rows("source = %s and status = 'inside'", renewal) and club.status(person.phone) == "member"
+    assert club.members_where("source = %s and status = 'inside'", renewal) and club.status(person.phone) == "member"
 
 
 def test_bot_obeys_telegrams_rate_limit(club):
-    world, person = club.world, club.person()
+    world, person = club.world, club.add_person()
     world.control(
         "POST",
         "/faults",
@@ -186,15 +190,18 @@ def test_bot_obeys_telegrams_rate_limit(club):
         },
     )
     club.ask(person.phone)
-    club.until(
+    club.sweep_until(
         "the bot pauses",
         lambda: world.sql("select from telegram.membership_rate_limits where until > now() + interval '50 minutes'"),
     )
     club.sweep()
-    assert club.rows("due_at <= now()") and world.sql("select from telegram.claim_member_steps('{main}', 8)") == []
+    assert (
+        club.members_where("due_at <= now()")
+        and world.sql("select from telegram.claim_member_steps('{main}', 8)") == []
+    )
     assert club.status(person.phone) == "left" and "Join request sent" in person.get("/channels")
     world.sql("update telegram.membership_rate_limits set until = now()")
-    club.until("the person is admitted after the pause", lambda: club.status(person.phone) == "member")
+    club.sweep_until("the person is admitted after the pause", lambda: club.status(person.phone) == "member")
 
 
 def test_access_moves_to_a_newly_linked_telegram_account(club, member):
@@ -215,7 +222,7 @@ def test_access_moves_to_a_newly_linked_telegram_account(club, member):
     club.world.sql(
         "update accounts.users set telegram_id = %s, telegram_verified_at = now() where id = %s", other.id, member.id
     )
-    club.until("the linked account is admitted", lambda: club.status(other) == "member")
+    club.sweep_until("the linked account is admitted", lambda: club.status(other) == "member")
     club.assert_removed(
         member.phone, "больше не привязан"
     )  # without an account, in the language of the person's Telegram
@@ -223,12 +230,12 @@ def test_access_moves_to_a_newly_linked_telegram_account(club, member):
 
 def test_members_are_removed_when_their_access_ends(club):
     ended, revoked, banned, manager, erased, joined = people = [
-        club.person(name) for name in ("End", "Rev", "Ban", "Man", "Era", "Joi")
+        club.add_person(name) for name in ("End", "Rev", "Ban", "Man", "Era", "Joi")
     ]
     club.join(*people)
     tg.set_status(club.school, club.chat, banned.phone, "kicked")
     tg.set_status(club.school, club.chat, manager.phone, "administrator", permissions=("post_messages",))
-    club.until("the page shows the ban", lambda: "has banned you" in banned.get("/channels"))
+    club.sweep_until("the page shows the ban", lambda: "has banned you" in banned.get("/channels"))
     assert any(row for row in re.findall(r'"telegram_channel": ?"Club"', erased.get("/profile/export")))
     club.expire_orders([ended.order])
     for person in (revoked, banned, manager):
@@ -238,9 +245,11 @@ def test_members_are_removed_when_their_access_ends(club):
     club.world.gateway(
         "POST", f"/v1/users/{kept.id}/merge", {"from": joined.id, "dry_run": False, "reason": "one person"}
     )
-    for person, why in ((ended, "has expired"), (revoked, "has revoked your access")):
-        assert person.phone.button(club.assert_removed(person.phone, why), f"/app/shop/{club.product}")
-    club.until("the erased person is out and forgotten", lambda: not club.rows("telegram_id = %s", erased.phone.id))
+    for person, reason_text in ((ended, "has expired"), (revoked, "has revoked your access")):
+        assert person.phone.button(club.assert_removed(person.phone, reason_text), f"/app/shop/{club.product}")
+    club.sweep_until(
+        "the erased person is out and forgotten", lambda: not club.members_where("telegram_id = %s", erased.phone.id)
+    )
     club.expire_grace_period()
     assert [club.status(p.phone) for p in (banned, manager, erased, joined)] == [
         "kicked",
@@ -248,7 +257,7 @@ def test_members_are_removed_when_their_access_ends(club):
         "left",
         "member",
     ]
-    assert club.rows("user_id = %s and has_access", kept.id) == [(joined.phone.id,)]
+    assert club.members_where("user_id = %s and has_access", kept.id) == [(joined.phone.id,)]
     assert not any("were removed" in m["text"] for p in (banned, manager, erased) for m in p.phone.messages())
 
 
@@ -257,12 +266,12 @@ def test_author_decides_about_people_whom_the_bot_did_not_let_in(school):
     before = add_person(school, locale="en")
     before.phone = tg.link_telegram(school, {"id": before.id}, starts=False)
     club = FastClub(school, people=[before.phone, tg.new_telegram_user(school)])
-    club.until("the channel has a link", club.link)
-    club.join(club.person())
+    club.sweep_until("the channel has a link", club.link)
+    club.join(club.add_person())
     world, author, added = club.world, seller(club.school), tg.new_telegram_user(club.school, "Added")
     order = club.give(before.email)
     tg.add_member_as_owner(club.school, club.chat, added)
-    club.until(
+    club.sweep_until(
         "the bot has asked about the buyer",
         lambda: "You are a member." in before.get("/channels") and "Added" in author.get(club.page),
     )
@@ -275,7 +284,7 @@ def test_author_decides_about_people_whom_the_bot_did_not_let_in(school):
         "update telegram.channel_invite_links set count_due_at = now(), member_count = null where channel_id = %s",
         club.id,
     )
-    listed = club.until(
+    listed = club.sweep_until(
         "the rest is counted",
         lambda: (found := world.gateway("GET", f"{api}/members"))["unidentified_member_count"] is not None and found,
     )
@@ -294,8 +303,8 @@ def test_author_decides_about_people_whom_the_bot_did_not_let_in(school):
     assert world.gateway("POST", f"{api}/member-decisions", {"is_managed": True}, expect=(400,))
     assert "/admin/students/csv" not in author.get(club.page), "the file would omit the member without an account"
     author.send(club.page, club.page, telegram_id=str(added.id), is_managed="yes")
-    club.until("the author's choice is removed", lambda: club.status(added) == "left")
-    club.until("the export is offered", lambda: "/admin/students/csv" in author.get(club.page))
+    club.sweep_until("the author's choice is removed", lambda: club.status(added) == "left")
+    club.sweep_until("the export is offered", lambda: "/admin/students/csv" in author.get(club.page))
     assert club.status(before.phone) == "member"
 
 
@@ -312,7 +321,7 @@ def test_revoked_invite_link_is_replaced(club, member):
         page, link = member.get("/channels"), club.link()  # the visit has the link checked
         return link not in (None, old) and link in page
 
-    club.until("the page has a new link", has_new_link)
+    club.sweep_until("the page has a new link", has_new_link)
     assert [link["creates_join_request"] for link in tg.links_of(club.school, club.chat) if not link["is_revoked"]] == [
         True
     ]
@@ -322,35 +331,35 @@ def test_revoked_invite_link_is_replaced(club, member):
 def test_membership_follows_access_to_the_course(school):
     world = school.world
     club = FastClub(school, title="Class", is_included_with_course=True)
-    leaves, ended, revoked, author = people = [types.SimpleNamespace(**school.enrol()) for _ in range(4)]
+    leaver, ended, revoked, author = people = [types.SimpleNamespace(**school.enrol()) for _ in range(4)]
     for person in people:
         person.phone = tg.link_telegram(school, {"id": person.id})
     world.gateway("PUT", f"/v1/users/{author.id}/roles", {"role": "author", "course_id": COURSE})
 
-    def sync_until(what, condition, *who):
-        for person in who:
+    def sync_until(description, condition, *students):
+        for person in students:
             world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": person.email})
         eventually(
             120,
-            what,
+            description,
             lambda: len(
                 world.sql(
                     f"select from learning.enrollments where course_id = %s and stepik_user_id = any (%s) and {condition}",
                     COURSE,
-                    [person.user for person in who],
+                    [person.user for person in students],
                 )
             )
-            == len(who),
+            == len(students),
         )
 
     sync_until("the students are enrolled", "true", *people)
     note, shop = "This channel is included in your course.", f"/shop/{club.product}"
-    reader = world.visitor(leaves.email)
-    club.until("the purchase box warns a student", lambda: note in reader.get(shop))
+    reader = world.visitor(leaver.email)
+    club.sweep_until("the purchase box warns a student", lambda: note in reader.get(shop))
     assert note not in add_person(school, locale="en").get(shop)
     club.join(*people)
-    world.control("PUT", f"/students/{leaves.user}", {"enrolled": False})
-    sync_until("the student has left on Stepik", "left_at is not null", leaves)
+    world.control("PUT", f"/students/{leaver.user}", {"enrolled": False})
+    sync_until("the student has left on Stepik", "left_at is not null", leaver)
     world.sql(
         "insert into accounts.student_expiries select unnest(%s::uuid[]), %s, now()", [ended.id, author.id], COURSE
     )
@@ -359,14 +368,19 @@ def test_membership_follows_access_to_the_course(school):
         "/v1/revocations",
         {"user": revoked.email, "course": COURSE, "lesson": school.lessons[0], "reason": "a test"},
     )
-    club.until(
+    club.sweep_until(
         "both losses are seen",
-        lambda: all(club.rows("user_id = %s and access_loss_cause is not null", p.id) for p in (ended, revoked)),
+        lambda: all(
+            club.members_where("user_id = %s and access_loss_cause is not null", p.id) for p in (ended, revoked)
+        ),
     )
     club.expire_grace_period()
-    for person, why in ((ended, "has expired"), (revoked, "a course that was refunded or is no longer available")):
-        assert person.phone.button(club.assert_removed(person.phone, why), "/app/shop")
-    assert club.status(leaves.phone) == club.status(author.phone) == "member"
+    for person, reason_text in (
+        (ended, "has expired"),
+        (revoked, "a course that was refunded or is no longer available"),
+    ):
+        assert person.phone.button(club.assert_removed(person.phone, reason_text), "/app/shop")
+    assert club.status(leaver.phone) == club.status(author.phone) == "member"
     world.sql("delete from accounts.user_roles where user_id = %s", author.id)
     world.gateway("DELETE", f"/v1/channels/{club.id}", expect=(204,))
 
@@ -375,17 +389,17 @@ def test_returned_ticket_removes_but_mass_removal_needs_confirmation(school):
     world = school.world
     show = add_show(school, ticket_types=(("Entry", "0", None),), is_online=True, venue="")
     club = FastClub(school, title="Hall", kind="supergroup", shows=[show["show_id"]])
-    returns, staff, *guests = people = [club.person(has_it=False, starts=n == 0) for n in range(13)]
+    returner, staff, *guests = people = [club.add_person(has_order=False, starts=n == 0) for n in range(13)]
     world.sql(
         "insert into accounts.team_members (course_id, user_id, permissions) values (%s, %s, '{}')", COURSE, staff.id
     )
-    (ticket,), *_ = [buy(school, person, show) for person in (returns, *guests)]
+    (ticket,), *_ = [buy(school, person, show) for person in (returner, *guests)]
     club.join(*people)
-    returns.send(f"/tickets/{ticket}/return", f"/tickets/{ticket}/return")
-    club.until("the loss is seen", lambda: club.rows("access_loss_cause is not null"))
+    returner.send(f"/tickets/{ticket}/return", f"/tickets/{ticket}/return")
+    club.sweep_until("the loss is seen", lambda: club.members_where("access_loss_cause is not null"))
     club.expire_grace_period()
-    assert returns.phone.button(
-        club.assert_removed(returns.phone, "your ticket, which was returned"), f"/app/events/{show['show_id']}"
+    assert returner.phone.button(
+        club.assert_removed(returner.phone, "your ticket, which was returned"), f"/app/events/{show['show_id']}"
     )
 
     def select_shows(shows):
@@ -397,7 +411,7 @@ def test_returned_ticket_removes_but_mass_removal_needs_confirmation(school):
     assert [select_shows([]), select_shows([show["show_id"]]), select_shows([])] == [11, 0, 11]
     assert "11 человек сразу потеряли" in seller(school).get("/admin/problems")
     seller(school).send(club.page, club.page, is_managed="yes")
-    club.until("the guests are out", lambda: all(club.status(p.phone) == "left" for p in guests))
+    club.sweep_until("the guests are out", lambda: all(club.status(p.phone) == "left" for p in guests))
     assert club.status(staff.phone) == "member"
 
 
@@ -411,12 +425,12 @@ def test_membership_ends_a_day_after_the_show(school):
         lambda: world.sql("select from learning.enrollments where stepik_user_id = %s", student["user"]),
     )
     shows = [
-        add_show(school, is_online=True, venue="", **how)
-        for how in ({"ticket_types": (("Entry", "0", None),)}, {"ticket_types": (), "audience": "course"})
+        add_show(school, is_online=True, venue="", **options)
+        for options in ({"ticket_types": (("Entry", "0", None),)}, {"ticket_types": (), "audience": "course"})
     ]
     ids = [show["show_id"] for show in shows]
     club = FastClub(school, title="Evening", shows=ids)
-    guest = club.person(has_it=False)
+    guest = club.add_person(has_order=False)
     buy(school, guest, shows[0])
     club.join(guest)
 
@@ -442,11 +456,11 @@ def test_membership_ends_a_day_after_the_show(school):
 
 def test_shop_warns_owners_and_banned_people(school):
     club = FastClub(school, title="For good")
-    owner, banned, shop = club.person(), club.person(), f"/shop/{club.product}"
+    owner, banned, shop = club.add_person(), club.add_person(), f"/shop/{club.product}"
     assert "Purchased" not in owner.get(shop), "a month can be renewed"
     school.world.sql("update billing.orders set ends_at = null, term = 'forever' where user_id = %s", owner.id)
     assert "Purchased" in owner.get(shop) and f"{shop}/order" not in owner.get(shop)
     club.join(banned)
     assert "has banned you" not in banned.get(shop)
     tg.set_status(school, club.chat, banned.phone, "kicked")
-    club.until("the product's page shows the ban", lambda: "has banned you" in banned.get(shop))
+    club.sweep_until("the product's page shows the ban", lambda: "has banned you" in banned.get(shop))

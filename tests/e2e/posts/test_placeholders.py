@@ -34,8 +34,8 @@ def white_png(side=64):
     )
 
 
-def draft(school, kind, subject_id, slots, **changes):
-    text = "\n".join("{{%s}}" % name for name in ("title", *slots.split(), "link"))
+def add_draft(school, kind, subject_id, placeholders, **changes):
+    text = "\n".join("{{%s}}" % name for name in ("title", *placeholders.split(), "link"))
     return add_post(
         school,
         **{
@@ -69,7 +69,7 @@ def fetch(visitor, path):
         return e.code
 
 
-def brightness(school, name, jpeg):
+def save_and_measure_poster(school, name, jpeg):
     """Keeps the poster for people to look at. Returns the grey of its top left corner and of the margin beside its last
     line."""
     school.SCREENSHOTS.mkdir(parents=True, exist_ok=True)
@@ -106,16 +106,18 @@ def test_facts_of_a_product_and_a_course(school):
         )
 
     sell(term="month", capacity=21)
-    post = draft(school, "product", product_id, "price term seats_left")
+    post = add_draft(school, "product", product_id, "price term seats_left")
     assert lines_of(school, post) == ["Клуб", "1 990 ₽ в месяц", "На месяц", "Осталось 21 место"], "a subscription"
     sell(term="days", days=30)
     assert (
-        lines_of(school, draft(school, "product", product_id, "", texts=["{{title}}\n{{price}} {{term}}\n{{link}}"]))[1]
+        lines_of(
+            school, add_draft(school, "product", product_id, "", texts=["{{title}}\n{{price}} {{term}}\n{{link}}"])
+        )[1]
         == "1 990 ₽ на 30 дней"
     ), "a term after a price"
     sell(term="until", until="2040-01-31T21:00:00Z")
     assert lines_of(school, post) == ["Клуб", "1 990 ₽", "До 31 января 2040"], "a product until a day, without places"
-    brightness(school, "product", fetch(seller(school), poster_path(school, post)))
+    save_and_measure_poster(school, "product", fetch(seller(school), poster_path(school, post)))
     assert world.sql(
         "select posts.facts_of('product', %s, %s), posts.facts_of('course', %s, %s)",
         product_id,
@@ -126,7 +128,7 @@ def test_facts_of_a_product_and_a_course(school):
     sell(term="forever", state="withdrawn")
     assert lines_of(school, post) is None, "a withdrawn product"
     assert (
-        lines_of(school, draft(school, "course", COURSE, "lessons", locale="en"))[1] == f"{lessons} lessons"
+        lines_of(school, add_draft(school, "course", COURSE, "lessons", locale="en"))[1] == f"{lessons} lessons"
     ), "a course"
 
 
@@ -135,7 +137,7 @@ def test_only_a_free_lesson_is_a_subject(school):
     lesson = school.lessons[-2]
     world.attach_videos([lesson])
     ((title,),) = world.sql("select lesson_title from learning.v_structure where lesson_id = %s", lesson)
-    asked = {
+    body = {
         "course_id": COURSE,
         "subject_kind": "lesson",
         "subject_id": str(lesson),
@@ -143,7 +145,7 @@ def test_only_a_free_lesson_is_a_subject(school):
         "texts": ["{{title}} {{link}}"],
     }
     assert (
-        call(world.gateway_url, "POST", "/v1/posts", asked, TOKEN)[0] // 100 == 4
+        call(world.gateway_url, "POST", "/v1/posts", body, TOKEN)[0] // 100 == 4
     ), "a post about a lesson that is not free"
     world.set_free_lessons(lesson)
     eventually(
@@ -151,9 +153,9 @@ def test_only_a_free_lesson_is_a_subject(school):
         "the free lesson plays",
         lambda: world.sql("select 1 from access.v_free_lessons where lesson_id = %s", lesson),
     )
-    post = draft(school, "lesson", lesson, "", locale="uk")
+    post = add_draft(school, "lesson", lesson, "", locale="uk")
     assert lines_of(school, post) == [title], "a free lesson"
-    brightness(school, "lesson", fetch(seller(school), poster_path(school, post)))
+    save_and_measure_poster(school, "lesson", fetch(seller(school), poster_path(school, post)))
     world.set_free_lessons()
     eventually(120, "the lesson is no subject any more", lambda: lines_of(school, post) is None)
 
@@ -168,7 +170,7 @@ def test_facts_and_poster_of_a_show(school):
         starts_at=f"{YEAR}-03-05T16:00:00Z",
         ends_at=f"{YEAR}-03-05T18:00:00Z",
     )
-    post = draft(
+    post = add_draft(
         school, "show", show["show_id"], "date time venue price seats_left", channel_ids=[connect_channel(school)[1]]
     )
     expected = [LONG_TITLE, f"5 марта {YEAR}", "19:00 (Москва, UTC+3)", "Москва, Тверская, 7"]
@@ -182,7 +184,7 @@ def test_facts_and_poster_of_a_show(school):
         plain,
         404,
     ], "a draft's poster by its token, and by another"
-    assert max(brightness(school, "plain", plain)) < 100, "a plain background is dark"
+    assert max(save_and_measure_poster(school, "plain", plain)) < 100, "a plain background is dark"
     buy(school, buyer, show)
     assert lines_of(school, post) == [*expected, "900 ₽", "Осталось 4 места"], "the show without its cheap kind"
     assert poster_path(school, post) != path, "another price has another address"
@@ -194,11 +196,9 @@ def test_facts_and_poster_of_a_show(school):
     with concurrent.futures.ThreadPoolExecutor(8) as pool:
         (on_white,) = set(pool.map(lambda n: fetch(stranger, f"/posters/{post['post_id']}/{n}.jpg"), range(16)))
     assert world.metric("publisher", "coursegate_posters_rendered_total") - drawn == 1, "drawings for sixteen addresses"
-    corner, margin = brightness(school, "white", on_white)
-    assert (corner > 200, margin < 80) == (
-        True,
-        True,
-    ), f"the show's white image ({corner}) is dark behind the text ({margin})"
+    corner, margin = save_and_measure_poster(school, "white", on_white)
+    assert corner > 200, "the show's white image is not the background"
+    assert margin < 80, "the image is not darkened behind the text"
 
 
 def test_uploaded_image_replaces_that_of_the_show(school):
@@ -212,10 +212,7 @@ def test_uploaded_image_replaces_that_of_the_show(school):
         post["path"], action, picture=white_png()
     ), "the page names the uploaded image"
     changed = world.gateway("GET", api)
-    assert (changed["state"], changed["revision"] > post["revision"]) == (
-        "draft",
-        True,
-    ), "a new image revokes the approval"
+    assert changed["state"] == "draft" and changed["revision"] > post["revision"], "a new image revokes the approval"
     assert "картинка события" in author.send(
         post["path"], action, picture=b"", remove="yes"
     ), "the show's image comes back"

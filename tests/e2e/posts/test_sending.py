@@ -31,32 +31,34 @@ SHOW_TEXT = "{{title}}\n{{date}}\n{{link}}"
 
 
 class Case:
+    """One scenario's channel, its owner, and the post that the scenario has scheduled last."""
+
     def __init__(self, school):
         self.school, self.world, self.owner = school, school.world, new_telegram_user(school)
         self.owner.send("/start")
         self.chat, self.channel = connect_channel(school, self.owner)
 
-    def plan(self, subject=None, **how):
-        self.post = schedule_posts(self.school, subject or self.school.steady_product, [self.channel], **how)
+    def schedule_post(self, subject=None, **options):
+        self.post = schedule_posts(self.school, subject or self.school.steady_product, [self.channel], **options)
         return self.post
 
-    def plan_show(self, text=SHOW_TEXT, in_seconds=0, **changes):
+    def schedule_show_post(self, text=SHOW_TEXT, in_seconds=0, **changes):
         show = add_show(self.school, **changes)
-        self.plan(("show", show["show_id"]), text=text, in_seconds=in_seconds)
+        self.schedule_post(("show", show["show_id"]), text=text, in_seconds=in_seconds)
         return show
 
     def make_due(self):
         self.world.sql("update posts.posts set send_at = now() where post_id = %s", self.post)
 
-    def has(self, **wanted):
+    def wait_for_outcome(self, **wanted):
         return wait_for_outcome(self.school, self.post, **wanted)
 
-    def assert_held(self, because):
+    def assert_held(self, reason):
         eventually(
             240,
-            f"the post is held: {because}",
+            f"the post is held: {reason}",
             lambda: self.world.sql(
-                "select 1 from posts.posts where post_id = %s and hold_reason = %s", self.post, because
+                "select 1 from posts.posts where post_id = %s and hold_reason = %s", self.post, reason
             ),
         )
         self.assert_notified(f"post_waits/{self.post}/%")
@@ -70,14 +72,14 @@ class Case:
     def messages(self):
         return posts_in(self.school, self.chat)
 
-    def shows(self, begins):
-        """The channel's one post, once its text begins so."""
+    def wait_for_message(self, prefix):
+        """The channel's one post, once its text begins with `prefix`."""
 
         def look():
             found = self.messages()
-            return found if found and found[0]["text"].startswith(begins) else None
+            return found if found and found[0]["text"].startswith(prefix) else None
 
-        (message,) = eventually(240, f"the post begins with “{begins}”", look)
+        (message,) = eventually(240, f"the post begins with “{prefix}”", look)
         return message
 
     def page(self):
@@ -100,172 +102,188 @@ class Case:
 # ---- published posts are kept up to date ----
 
 
-def price_changes_and_sale_ends(c):
-    product = put_product(c.school)
-    c.plan(product)
+def price_changes_and_sale_ends(case):
+    product = put_product(case.school)
+    case.schedule_post(product)
     yield
-    sent, message = c.has(state="sent"), c.shows("Малая группа")
+    sent, message = case.wait_for_outcome(state="sent"), case.wait_for_message("Малая группа")
     assert "500" in message["text"] and link_of(message) in message["text"]
-    assert sent["url"].endswith(f"/{message['message_id']}") and sent["url"] in c.page()
-    put_product(c.school, product, "700")
+    assert sent["url"].endswith(f"/{message['message_id']}") and sent["url"] in case.page()
+    put_product(case.school, product, "700")
     yield
-    edited = c.shows("Цена изменилась.\n")
+    edited = case.wait_for_message("Цена изменилась.\n")
     assert "700" in edited["text"] and edited["link_preview_options"]["url"] != message["link_preview_options"]["url"]
-    put_product(c.school, product, "700", state="draft")
+    put_product(case.school, product, "700", state="draft")
     yield
-    c.shows("Это предложение больше не действует.\n")
+    case.wait_for_message("Это предложение больше не действует.\n")
 
 
-def show_moves_and_is_cancelled(c):
-    show = c.plan_show()
+def show_moves_and_is_cancelled(case):
+    show = case.schedule_show_post()
     yield
-    date = c.shows("Вечер вопросов")["text"].split("\n")[1]
-    update_show(c.school, show, starts_at=in_hours(120), ends_at=in_hours(122))
+    date = case.wait_for_message("Вечер вопросов")["text"].split("\n")[1]
+    update_show(case.school, show, starts_at=in_hours(120), ends_at=in_hours(122))
     yield
-    assert date not in c.shows("Время изменилось.\n")["text"]
-    c.world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
+    assert date not in case.wait_for_message("Время изменилось.\n")["text"]
+    case.world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
     yield
-    c.shows("Событие отменено.\n")
+    case.wait_for_message("Событие отменено.\n")
 
 
-def show_gets_a_new_date_after_its_end(c):
-    show = c.plan_show()
+def show_gets_a_new_date_after_its_end(case):
+    show = case.schedule_show_post()
     yield
-    c.has(state="sent")
-    c.world.sql(
+    case.wait_for_outcome(state="sent")
+    case.world.sql(
         "update tickets.shows set starts_at = now() - interval '3 hours', ends_at = now() - interval '1 hour' where show_id = %s;"
         "update posts.placements set latest_subject_facts = jsonb_set(latest_subject_facts, '{starts_at}', to_jsonb(floor(extract(epoch from now()))::bigint - 10800))"
         " where post_id = %s",
         show["show_id"],
-        c.post,
+        case.post,
     )
     yield
     eventually(
         240,
         "the end is seen",
-        lambda: c.world.sql(
+        lambda: case.world.sql(
             "select 1 from posts.placements l join posts.posts p using (post_id) where post_id = %s"
             " and l.latest_subject_facts = posts.facts_of(p.subject_kind, p.subject_id, p.course_id)",
-            c.post,
+            case.post,
         ),
     )
-    c.shows("Вечер вопросов")
-    update_show(c.school, show, starts_at=in_hours(120), ends_at=in_hours(122))
+    case.wait_for_message("Вечер вопросов")
+    update_show(case.school, show, starts_at=in_hours(120), ends_at=in_hours(122))
     yield
-    c.shows("Время изменилось.\n")
+    case.wait_for_message("Время изменилось.\n")
 
 
-def seat_count_updates_are_throttled(c):
-    show = c.plan_show("{{seats_left}}\n{{title}}\n{{link}}", in_seconds=3600, capacity=30)
-    update_show(c.school, show, capacity=20)
-    c.make_due()
+def seat_count_updates_are_throttled(case):
+    show = case.schedule_show_post("{{seats_left}}\n{{title}}\n{{link}}", in_seconds=3600, capacity=30)
+    update_show(case.school, show, capacity=20)
+    case.make_due()
     yield
-    c.shows("Осталось 20")
-    update_show(c.school, show, capacity=10)
-    assert c.world.sql(
+    case.wait_for_message("Осталось 20")
+    update_show(case.school, show, capacity=10)
+    assert case.world.sql(
         "set local search_path = posts; select needs_edit(l, jsonb_set(latest_subject_facts, '{seats_left}', '10')) from placements l"
         " where post_id = %s and requested_at > now() - interval '14 minutes'",
-        c.post,
+        case.post,
     ) != [(True,)]
-    c.world.sql("update posts.placements set requested_at = now() - interval '16 minutes' where post_id = %s", c.post)
+    case.world.sql(
+        "update posts.placements set requested_at = now() - interval '16 minutes' where post_id = %s", case.post
+    )
     yield
-    c.shows("Осталось 10")
+    case.wait_for_message("Осталось 10")
 
 
-def is_edited_and_unpublished(c):
-    c.plan()
+def is_edited_and_unpublished(case):
+    case.schedule_post()
     yield
-    c.has(state="sent")
-    c.world.gateway("PATCH", f"/v1/posts/{c.post}", {"revision": 1, "texts": ["Смотрите: " + TEXT], "approve": True})
+    case.wait_for_outcome(state="sent")
+    case.world.gateway(
+        "PATCH", f"/v1/posts/{case.post}", {"revision": 1, "texts": ["Смотрите: " + TEXT], "approve": True}
+    )
     yield
-    c.shows("Смотрите")
-    c.act("cancel")
+    case.wait_for_message("Смотрите")
+    case.act("cancel")
     yield
-    c.has(state="unpublished")
-    assert not c.messages()
+    case.wait_for_outcome(state="unpublished")
+    assert not case.messages()
 
 
-def is_unpublished_after_two_days(c):
-    c.plan()
+def is_unpublished_after_two_days(case):
+    case.schedule_post()
     yield
-    c.has(state="sent")
-    backdate_chat(c.school, c.chat, 49 * 3600)
-    c.act("cancel")
+    case.wait_for_outcome(state="sent")
+    backdate_chat(case.school, case.chat, 49 * 3600)
+    case.act("cancel")
     yield
-    c.has(state="unpublished")
-    assert not Phone.buttons(c.shows("Этот пост отозван."))
+    case.wait_for_outcome(state="unpublished")
+    assert not Phone.buttons(case.wait_for_message("Этот пост отозван."))
 
 
-def is_deleted_manually(c):
-    product = put_product(c.school)
-    c.plan(product)
+def is_deleted_manually(case):
+    product = put_product(case.school)
+    case.schedule_post(product)
     yield
-    delete_post_as_owner(c.school, c.chat, c.shows("")["message_id"])
-    put_product(c.school, product, "700")
+    delete_post_as_owner(case.school, case.chat, case.wait_for_message("")["message_id"])
+    put_product(case.school, product, "700")
     yield
-    c.has(state="unpublished", reason="deleted_manually")
-    assert not c.messages()
+    case.wait_for_outcome(state="unpublished", reason="deleted_manually")
+    assert not case.messages()
 
 
-def disconnected_channel_only_unpublishes(c, leave, reason):
-    product = put_product(c.school)
-    c.plan(product)
+def disconnected_channel_only_unpublishes(case, leave, reason):
+    product = put_product(case.school)
+    case.schedule_post(product)
     yield
-    c.has(state="sent")
-    leave(c)
-    put_product(c.school, product, "700")
+    case.wait_for_outcome(state="sent")
+    leave(case)
+    put_product(case.school, product, "700")
     yield
-    c.has(state="sent", reason=reason, decisions=["dismiss"] if reason == "channel_gone" else ["retry", "dismiss"])
-    c.assert_notified(f"post_sent/{c.post}/%")
-    assert "500 ₽" in c.shows("Малая группа")["text"].replace("\xa0", " ") and "прежний текст" in c.page()
-    c.act("cancel")
+    case.wait_for_outcome(
+        state="sent", reason=reason, decisions=["dismiss"] if reason == "channel_gone" else ["retry", "dismiss"]
+    )
+    case.assert_notified(f"post_sent/{case.post}/%")
+    assert (
+        "500 ₽" in case.wait_for_message("Малая группа")["text"].replace("\xa0", " ") and "прежний текст" in case.page()
+    )
+    case.act("cancel")
     yield
-    c.has(state="unpublished")
-    assert not c.messages()
-    c.world.sql("update telegram.channels set course_id = null where channel_id = %s", c.channel)
+    case.wait_for_outcome(state="unpublished")
+    assert not case.messages()
+    case.world.sql("update telegram.channels set course_id = null where channel_id = %s", case.channel)
 
 
-def edit_skips_disconnected_channel(c, leave, reason):
-    left = Case(c.school)
-    c.post = schedule_posts(c.school, put_product(c.school), [c.channel, left.channel])
+def edit_skips_disconnected_channel(case, leave, reason):
+    disconnected = Case(case.school)
+    case.post = schedule_posts(case.school, put_product(case.school), [case.channel, disconnected.channel])
 
-    def settled():
-        found = c.world.gateway("GET", f"/v1/posts/{c.post}/placements")["placements"]
-        return all(one["state"] == "sent" and not one["has_pending_edit"] for one in found) and {
-            one["channel_id"]: one["reason"] for one in found
+    def reasons_once_sent():
+        found = case.world.gateway("GET", f"/v1/posts/{case.post}/placements")["placements"]
+        return all(placement["state"] == "sent" and not placement["has_pending_edit"] for placement in found) and {
+            placement["channel_id"]: placement["reason"] for placement in found
         }
 
     yield
-    eventually(240, "the post is in both channels", settled)
-    leave(left)
-    c.world.gateway("PATCH", f"/v1/posts/{c.post}", {"revision": 1, "texts": ["Смотрите: " + TEXT], "approve": True})
+    eventually(240, "the post is in both channels", reasons_once_sent)
+    leave(disconnected)
+    case.world.gateway(
+        "PATCH", f"/v1/posts/{case.post}", {"revision": 1, "texts": ["Смотрите: " + TEXT], "approve": True}
+    )
     yield
-    assert eventually(240, "both channels have an outcome", settled) == {c.channel: "", left.channel: reason}
-    c.shows("Смотрите")
-    left.shows("Малая группа")
-    c.world.sql("update telegram.channels set course_id = null where channel_id = %s", left.channel)
+    assert eventually(240, "both channels have an outcome", reasons_once_sent) == {
+        case.channel: "",
+        disconnected.channel: reason,
+    }
+    case.wait_for_message("Смотрите")
+    disconnected.wait_for_message("Малая группа")
+    case.world.sql("update telegram.channels set course_id = null where channel_id = %s", disconnected.channel)
 
 
-# Each way in which a channel leaves the author, and the reason that the author gets: it is disconnected, its course is another author's, or
-# somebody else has added the bot.
+# Each way in which an author loses a channel, and the reason that the placement then has: the channel is disconnected,
+# it belongs to another author's course, or somebody else has added the bot.
 DISCONNECTIONS = {
-    "disconnected": (lambda c: c.world.gateway("DELETE", f"/v1/channels/{c.channel}", expect=(204,)), "channel_gone"),
+    "disconnected": (
+        lambda case: case.world.gateway("DELETE", f"/v1/channels/{case.channel}", expect=(204,)),
+        "channel_gone",
+    ),
     "other_course": (
-        lambda c: c.world.sql(
-            "update telegram.channels set course_id = %s where channel_id = %s", COURSE + 1000, c.channel
+        lambda case: case.world.sql(
+            "update telegram.channels set course_id = %s where channel_id = %s", COURSE + 1000, case.channel
         ),
         "channel_gone",
     ),
     "other_owner": (
-        lambda c: c.world.sql(
-            "update telegram.channels set unapproved_admin_rights = '{}' where channel_id = %s", c.channel
+        lambda case: case.world.sql(
+            "update telegram.channels set unapproved_admin_rights = '{}' where channel_id = %s", case.channel
         ),
         "chat not found",
     ),
 }
 
 
-def events_come_twice_and_out_of_order(c):
+def events_come_twice_and_out_of_order(case):
     placement = str(uuid.uuid4())
     for revision in (2, 1, 2, 1):
         event = str(uuid.uuid4())
@@ -273,7 +291,7 @@ def events_come_twice_and_out_of_order(c):
             "placement_id": placement,
             "revision": revision,
             "attempt": 1,
-            "channel_id": c.channel,
+            "channel_id": case.channel,
             "text": f"Revision {revision}",
             "button_text": "Go",
             "button_url": "https://example.org/p/1",
@@ -291,7 +309,7 @@ def events_come_twice_and_out_of_order(c):
             "correlationid": event,
             "data": data,
         }
-        c.world.sql(
+        case.world.sql(
             "insert into posts.outbox (message_id, type, routing_key, correlation_id, traceparent, body)"
             " values (%s, 'post_requested', 'post_requested.v1', %s, '', %s)",
             event,
@@ -302,232 +320,241 @@ def events_come_twice_and_out_of_order(c):
     eventually(
         240,
         "the events have come",
-        lambda: c.world.sql(
+        lambda: case.world.sql(
             "select 1 from telegram.channel_posts where body ->> 'text' = 'Revision 2' and state = 'sent'"
         ),
     )
     yield
     yield
-    c.shows("Revision 2")
+    case.wait_for_message("Revision 2")
 
 
 # ---- what holds a post ---------------------------------------------------------------------------
 
 
-def price_differs_from_the_approval(c):
-    product = put_product(c.school)
-    c.plan(product, in_seconds=3600)
-    put_product(c.school, product, "900")
+def price_differs_from_the_approval(case):
+    product = put_product(case.school)
+    case.schedule_post(product, in_seconds=3600)
+    put_product(case.school, product, "900")
     yield
-    c.assert_held("facts_changed")  # an hour before its time
-    c.make_due()
+    case.assert_held("facts_changed")  # an hour before its time
+    case.make_due()
     yield
-    c.act("approve", revision=1)
+    case.act("approve", revision=1)
     yield
-    assert "900" in c.shows("Малая группа")["text"]
+    assert "900" in case.wait_for_message("Малая группа")["text"]
 
 
-def post_goes_with_the_new_price(c):
-    product = put_product(c.school)
-    c.plan(product, in_seconds=3600, skips_reapproval=True)
-    put_product(c.school, product, "900")
-    c.make_due()
+def post_goes_with_the_new_price(case):
+    product = put_product(case.school)
+    case.schedule_post(product, in_seconds=3600, skips_reapproval=True)
+    put_product(case.school, product, "900")
+    case.make_due()
     yield
-    assert "900" in c.shows("Малая группа")["text"]
+    assert "900" in case.wait_for_message("Малая группа")["text"]
 
 
-def typed_price_is_outdated(c):
-    product = put_product(c.school)
-    put_product(c.school, product, "700")
-    c.plan(product, in_seconds=3600, skips_reapproval=True, text="{{title}}: всего 700 ₽\n{{link}}")
-    put_product(c.school, product, "900")
-    c.make_due()
+def typed_price_is_outdated(case):
+    product = put_product(case.school)
+    put_product(case.school, product, "700")
+    case.schedule_post(product, in_seconds=3600, skips_reapproval=True, text="{{title}}: всего 700 ₽\n{{link}}")
+    put_product(case.school, product, "900")
+    case.make_due()
     yield
-    c.assert_held("facts_changed")
+    case.assert_held("facts_changed")
 
 
-def product_is_gone(c):
-    product = put_product(c.school)
-    c.plan(product, in_seconds=3600, skips_reapproval=True)
-    put_product(c.school, product, state="draft")
-    c.make_due()
+def product_is_gone(case):
+    product = put_product(case.school)
+    case.schedule_post(product, in_seconds=3600, skips_reapproval=True)
+    put_product(case.school, product, state="draft")
+    case.make_due()
     yield
-    c.assert_held("subject_gone")
+    case.assert_held("subject_gone")
 
 
-def scheduled_time_is_missed(c):
-    sent, skipped, asked = (c.plan(in_seconds=-3600, late_policy=rule) for rule in ("send", "skip", "ask"))
+def scheduled_time_is_missed(case):
+    sent, skipped, held = (case.schedule_post(in_seconds=-3600, late_policy=rule) for rule in ("send", "skip", "ask"))
     yield
-    wait_for_outcome(c.school, sent, state="sent")
-    wait_for_outcome(c.school, skipped, state="missed", reason="late_skipped")
-    c.assert_notified(f"post_waits/{asked}/%")
-    assert len(c.messages()) == 1
+    wait_for_outcome(case.school, sent, state="sent")
+    wait_for_outcome(case.school, skipped, state="missed", reason="late_skipped")
+    case.assert_notified(f"post_waits/{held}/%")
+    assert len(case.messages()) == 1
 
 
-def bot_was_offline(c):
-    c.world.sql(
+def bot_was_offline(case):
+    case.world.sql(
         "insert into telegram.post_rate_limits (channel_id, blocked_until) values (%s, now() + interval '1 day')",
-        c.channel,
+        case.channel,
     )
-    c.plan(late_policy="ask")
+    case.schedule_post(late_policy="ask")
     yield
     eventually(
         240,
-        "the bot has the post and its last moment",
-        lambda: c.world.sql(
+        "the bot has the post, whose deadline is now moved into the past",
+        lambda: case.world.sql(
             "update telegram.channel_posts set not_after = not_after - interval '1 hour' where channel_id = %s returning 1",
-            c.channel,
+            case.channel,
         ),
     )
-    c.world.sql(
+    case.world.sql(
         "update posts.posts set send_at = send_at - interval '1 hour', approved_at = approved_at - interval '1 hour' where post_id = %s;"
         "delete from telegram.post_rate_limits where channel_id = %s",
-        c.post,
-        c.channel,
+        case.post,
+        case.channel,
     )
     yield
     yield
-    c.assert_held("late")
+    case.assert_held("late")
 
 
-def show_has_begun(c):
-    show = c.plan_show(in_seconds=3600)
-    c.world.sql("update tickets.shows set starts_at = now() - interval '1 minute' where show_id = %s", show["show_id"])
-    c.make_due()
+def show_has_begun(case):
+    show = case.schedule_show_post(in_seconds=3600)
+    case.world.sql(
+        "update tickets.shows set starts_at = now() - interval '1 minute' where show_id = %s", show["show_id"]
+    )
+    case.make_due()
     yield
-    c.has(state="missed", reason="show_began")
-    assert not c.messages()
+    case.wait_for_outcome(state="missed", reason="show_began")
+    assert not case.messages()
 
 
-def show_is_cancelled(c):
+def show_is_cancelled(case):
     """A correction of a post that is out elsewhere can store the cancellation as an approved fact."""
-    show = c.plan_show(in_seconds=3600)
-    c.world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
-    c.world.sql(
+    show = case.schedule_show_post(in_seconds=3600)
+    case.world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
+    case.world.sql(
         "update posts.posts set approved_facts = posts.facts_of(subject_kind, subject_id, course_id) where post_id = %s",
-        c.post,
+        case.post,
     )
-    c.make_due()
+    case.make_due()
     yield
-    c.has(state="missed", reason="show_cancelled", decisions=[])
-    assert not c.messages() and "событие отменено" in c.page()
+    case.wait_for_outcome(state="missed", reason="show_cancelled", decisions=[])
+    assert not case.messages() and "событие отменено" in case.page()
 
 
-def waiting_channel_is_skipped(c):
-    product, late = put_product(c.school), Case(c.school)
-    c.plan(product)
+def waiting_channel_is_skipped(case):
+    product, late = put_product(case.school), Case(case.school)
+    case.schedule_post(product)
     yield
-    c.has(state="sent")
-    put_product(c.school, product, "700")
-    c.world.sql(
+    case.wait_for_outcome(state="sent")
+    put_product(case.school, product, "700")
+    case.world.sql(
         "insert into posts.placements (post_id, channel_id) values (%s, %s);"  # as after a retry
         "update posts.posts set state = 'approved' where post_id = %s",
-        c.post,
+        case.post,
         late.channel,
-        c.post,
+        case.post,
     )
     yield
-    c.assert_notified(f"post_waits/{c.post}/%")
+    case.assert_notified(f"post_waits/{case.post}/%")
     assert (
-        "Пост вышел не во всех каналах" in c.page()
-        and c.world.gateway("GET", f"/v1/posts/{c.post}/preview")["is_published"]
+        "Пост вышел не во всех каналах" in case.page()
+        and case.world.gateway("GET", f"/v1/posts/{case.post}/preview")["is_published"]
     )
-    c.press("dismiss")
-    assert c.world.gateway("GET", f"/v1/posts/{c.post}")["state"] == "done" and "Пропущен по вашему решению" in c.page()
-    assert c.messages() and not late.messages()
+    case.press("dismiss")
+    assert (
+        case.world.gateway("GET", f"/v1/posts/{case.post}")["state"] == "done"
+        and "Пропущен по вашему решению" in case.page()
+    )
+    assert case.messages() and not late.messages()
 
 
-def channel_has_gone_to_another_author(c):
-    c.world.sql("update telegram.channels set course_id = %s where channel_id = %s", COURSE + 1000, c.channel)
-    c.plan()
+def channel_has_gone_to_another_author(case):
+    case.world.sql("update telegram.channels set course_id = %s where channel_id = %s", COURSE + 1000, case.channel)
+    case.schedule_post()
     yield
-    c.has(state="refused", reason="channel_gone", channel=None)
-    assert not c.messages()
-    c.press("dismiss")
-    assert not c.is_in_today("post_refused")
-    c.world.sql("update telegram.channels set course_id = null where channel_id = %s", c.channel)
+    case.wait_for_outcome(state="refused", reason="channel_gone", channel=None)
+    assert not case.messages()
+    case.press("dismiss")
+    assert not case.is_in_today("post_refused")
+    case.world.sql("update telegram.channels set course_id = null where channel_id = %s", case.channel)
 
 
 # ---- what Telegram rejects or leaves unanswered --------------------------------------------------
 
 
-def bot_may_not_post(c):
-    set_rights(c.school, c.chat, ("invite_users",))
-    c.plan()
+def bot_may_not_post(case):
+    set_rights(case.school, case.chat, ("invite_users",))
+    case.schedule_post()
     yield
-    assert c.has(state="refused")["reason"] in c.page() and c.is_in_today("post_refused")
-    c.assert_notified(f"post_refused/{c.channel}/%")
+    assert case.wait_for_outcome(state="refused")["reason"] in case.page() and case.is_in_today("post_refused")
+    case.assert_notified(f"post_refused/{case.channel}/%")
     yield
-    set_rights(c.school, c.chat)
-    c.press("retry")
+    set_rights(case.school, case.chat)
+    case.press("retry")
     yield
-    sent = c.has(state="sent", decisions=[])
-    assert len(c.messages()) == 1 and not c.is_in_today("post_refused")
-    path = f"/v1/posts/{c.post}/placements/{sent['placement_id']}/decisions"
-    c.world.gateway("POST", path, {"decision": "retry"}, expect=(412,))
-    assert c.world.gateway("POST", path, {"decision": "again"}, expect=(400,))["field"] == "decision"
+    sent = case.wait_for_outcome(state="sent", decisions=[])
+    assert len(case.messages()) == 1 and not case.is_in_today("post_refused")
+    path = f"/v1/posts/{case.post}/placements/{sent['placement_id']}/decisions"
+    case.world.gateway("POST", path, {"decision": "retry"}, expect=(412,))
+    assert case.world.gateway("POST", path, {"decision": "again"}, expect=(400,))["field"] == "decision"
 
 
-def drop_response(c, before_search=lambda: None, **post):
+def drop_response(case, before_search=lambda: None, **post):
     """Two steps. The sandbox drops the response to one post of this channel."""
-    c.world.control(
+    case.world.control(
         "POST",
         "/faults",
-        {"target": "telegram", "path": "/sendMessage", "body_has": str(c.chat), "kind": "drop_after", "count": 1},
+        {"target": "telegram", "path": "/sendMessage", "body_has": str(case.chat), "kind": "drop_after", "count": 1},
     )
-    c.plan(**post)
+    case.schedule_post(**post)
     yield
     eventually(
         240,
         "the response is lost",
-        lambda: c.world.sql(
+        lambda: case.world.sql(
             "select 1 from telegram.channel_posts join posts.placements using (placement_id)"
             " where post_id = %s and (is_interrupted or call_number > 0 and method is distinct from 'sendMessage')",
-            c.post,
+            case.post,
         ),
     )
     before_search()
-    c.world.sql(
-        "update telegram.channel_posts set due_at = now() where channel_id = %s and method = 'sendMessage'", c.channel
+    case.world.sql(
+        "update telegram.channel_posts set due_at = now() where channel_id = %s and method = 'sendMessage'",
+        case.channel,
     )
     yield
 
 
-def lost_post_is_found(c, **post):
+def lost_post_is_found(case, **post):
     def overtake():
         """A call that began before the lost one reaches Telegram after it."""
-        c.world.sql(
+        case.world.sql(
             "insert into telegram.channel_posts (placement_id, channel_id, bot, revision, attempt, body, link, is_withdrawn, state, chat_id,"
             " message_id, sent_at) select gen_random_uuid(), channel_id, bot, 1, 1, '{}', '', false, 'sent', chat_id, %s, min(sent_at)"
             " from telegram.channel_posts where channel_id = %s group by channel_id, bot, chat_id",
-            post_as_owner(c.school, c.chat, "Пост автора"),
-            c.channel,
+            post_as_owner(case.school, case.chat, "Пост автора"),
+            case.channel,
         )
 
-    c.plan()
+    case.schedule_post()
     yield
-    c.has(state="sent")
-    post_as_owner(c.school, c.chat, "Пост автора")
-    yield from drop_response(c, overtake, **post)
-    assert c.has(state="sent")["url"].endswith(f"/{c.messages()[1]['message_id']}") and len(c.messages()) == 2
-    assert "Пост автора" in [m.get("text") for m in chat_of(c.school, c.chat)["messages"]]
-    assert not [m for m in c.owner.messages() if re.search("Пост автора|Малая группа", m["text"])]
+    case.wait_for_outcome(state="sent")
+    post_as_owner(case.school, case.chat, "Пост автора")
+    yield from drop_response(case, overtake, **post)
+    assert (
+        case.wait_for_outcome(state="sent")["url"].endswith(f"/{case.messages()[1]['message_id']}")
+        and len(case.messages()) == 2
+    )
+    assert "Пост автора" in [m.get("text") for m in chat_of(case.school, case.chat)["messages"]]
+    assert not [m for m in case.owner.messages() if re.search("Пост автора|Малая группа", m["text"])]
 
 
-def lost_plain_post_is_found(c):
-    """It has no button by which the search could know it."""
-    yield from lost_post_is_found(c, subject=("none", ""), text="**Пост** автора: a < b\n```\n\tc & d\n```")
+def lost_plain_post_is_found(case):
+    """A plain post has no button by which the search for a lost post could recognise it."""
+    yield from lost_post_is_found(case, subject=("none", ""), text="**Пост** автора: a < b\n```\n\tc & d\n```")
 
 
-def first_post_is_unconfirmed(c):
+def first_post_is_unconfirmed(case):
     yield
-    yield from drop_response(c)
-    c.has(state="unconfirmed", decisions=["mark_published", "retry"])
-    c.assert_notified(f"post_unconfirmed/{c.post}/%")
-    assert "Пост есть в канале?" in c.page() and c.is_in_today("post_unconfirmed")
-    c.press("mark_published")
-    c.has(state="sent", reason="unknown_message")
-    assert len(c.messages()) == 1 and not c.is_in_today("post_unconfirmed")
+    yield from drop_response(case)
+    case.wait_for_outcome(state="unconfirmed", decisions=["mark_published", "retry"])
+    case.assert_notified(f"post_unconfirmed/{case.post}/%")
+    assert "Пост есть в канале?" in case.page() and case.is_in_today("post_unconfirmed")
+    case.press("mark_published")
+    case.wait_for_outcome(state="sent", reason="unknown_message")
+    assert len(case.messages()) == 1 and not case.is_in_today("post_unconfirmed")
 
 
 CASES = (
@@ -566,8 +593,8 @@ def endings(request, school):
     school.steady_product = put_product(school)
     selected = [item.callspec.params["name"] for item in request.session.items if item.function is test_sending]
     running = {name: SCENARIOS[name](Case(school)) for name in selected}
-    losing = [name for name in selected if SCENARIOS[name] in LOST_RESPONSE_CASES]
-    cases = [name for name in selected if name not in losing]
+    lost_response_cases = [name for name in selected if SCENARIOS[name] in LOST_RESPONSE_CASES]
+    cases = [name for name in selected if name not in lost_response_cases]
 
     def step(names):
         for name in names:
@@ -576,7 +603,7 @@ def endings(request, school):
             except Exception as ending:
                 endings.setdefault(name, ending)
 
-    step(losing + cases)
+    step(lost_response_cases + cases)
     step(cases)
     eventually(
         240,
@@ -587,11 +614,11 @@ def endings(request, school):
             school.steady_product[1],
         ),
     )
-    step(losing)
-    step(losing)
+    step(lost_response_cases)
+    step(lost_response_cases)
     step(cases)
-    step(cases + losing)
-    step(cases + losing)
+    step(cases + lost_response_cases)
+    step(cases + lost_response_cases)
     return endings
 
 

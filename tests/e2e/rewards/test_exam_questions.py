@@ -34,7 +34,7 @@ def assert_step_import_fails(world, exam_id, fault, state):
     world.control("DELETE", "/faults")
     world.sql(
         "update rewards.step_requests set requested_at = requested_at - interval '10 seconds'"
-    )  # may be asked again at once
+    )  # so that the next import need not wait
 
 
 @pytest.fixture
@@ -74,7 +74,7 @@ def test_author_collects_questions_and_reviews_the_results(school, exam_id):
 def test_stepik_errors_on_questions_do_not_stop_the_sync(school, exam_id):
     world = school.world
     assert_step_import_fails(world, exam_id, "status_500", "failed")
-    school.finish(school.enrol(), but=len(school.lessons) - 1)
+    school.finish(school.enrol(), except_last=len(school.lessons) - 1)
     assert not world.sql(
         "select 1 from learning.v_course_health h where h::text like '%circuit open%'"
     ), "the errors of step-sources have stopped the reading of results"

@@ -19,17 +19,17 @@ def test_author_sends_gifts_manually_and_by_a_rule(school):
         world.gateway("POST", "/v1/gifts/skips", {"gifts": earlier})
     school.add_author("giver@example.org", first_name="Клара")
     world.control("PUT", "/telegram/balance", {"stars": 210})
-    *met, stranger, later = [school.enrol(*name, "ru") for name in NAMES]
-    for student in (*met, later):
+    *bot_users, stranger, later = [school.enrol(*name, "ru") for name in NAMES]
+    for student in (*bot_users, later):
         link_account(world, student["user"], student["id"])
         Phone(world, student["user"] + OFFSET).send("/start")
     eventually(
         120,
-        "the bot has met them",
+        "the bot knows their chats",
         lambda: len(
             world.sql(
                 "select 1 from telegram.v_known_chats where telegram_id = any (%s)",
-                [s["user"] + OFFSET for s in (*met, later)],
+                [s["user"] + OFFSET for s in (*bot_users, later)],
             )
         )
         == 4,
@@ -39,7 +39,7 @@ def test_author_sends_gifts_manually_and_by_a_rule(school):
         "(gen_random_uuid(), %s, 'ru', 'Python', 'за прохождение курса', 'Клара', 'Автор', true, now())",
         [COURSE],
     )
-    for student in (stranger, *met):
+    for student in (stranger, *bot_users):
         school.finish(student)
     eventually(
         120,
@@ -54,9 +54,9 @@ def test_author_sends_gifts_manually_and_by_a_rule(school):
         "the rule has given its gift",
         lambda: len(world.sql("select 1 from rewards.gift_purchases where state = 'done'")) == 4,
     )
-    theirs = world.control("GET", "/telegram/gifts")
+    at_telegram = world.control("GET", "/telegram/gifts")
     assert (
-        sorted(gift["to"] for gift in theirs["sent"]) == sorted(s["user"] + OFFSET for s in (*met, later))
-        and theirs["balance"] == 150
-    ), f"Telegram has {theirs['balance']} Stars left, and has sent {theirs['sent']}"
+        sorted(gift["to"] for gift in at_telegram["sent"]) == sorted(s["user"] + OFFSET for s in (*bot_users, later))
+        and at_telegram["balance"] == 150
+    ), f"Telegram has {at_telegram['balance']} Stars left, and has sent {at_telegram['sent']}"
     world.sql("delete from rewards.gift_rules")

@@ -12,7 +12,7 @@ def test_leaderboard_hides_names_and_follows_passes(school):
     leader, student = school.enrol("Первый", "Отличников", "ru"), school.enrol("Анна", "Петрова", "ru")
     link_account(world, student["user"], student["id"])
     school.finish(leader)
-    school.finish(student, but=1)
+    school.finish(student, except_last=1)
     school.browse(
         "rewards_leaderboard.mjs",
         author=school.sign_in_link(author["email"]),

@@ -66,7 +66,7 @@ def test_certificate_and_exam_attempts_are_sold_and_refunded(school):
         design,
         student["id"],
     )
-    assert orders == [
+    assert orders == [  # (is for the certificate and not for an attempt, currency, state)
         (False, "RUB", "paid"),
         (False, "RUB", "refunded"),
         (False, "RUB", "paid"),
@@ -77,11 +77,11 @@ def test_certificate_and_exam_attempts_are_sold_and_refunded(school):
     # A seller can refund an order for which the buyer can't request a refund.
     ((used,),) = world.sql("select order_id::text from rewards.exam_attempts where exam_id = %s and is_passed", exam)
     page = f"/admin/sales/orders/{used}"
-    assert "уже воспользовался" in seller.get(page), "the seller reads that the try is used"
+    assert "уже воспользовался" in seller.get(page), "the seller reads that the attempt is used"
     seller.send(page, f"{page}/refund", reason="по доброй воле")
     eventually(
         120,
-        "the used try is refunded",
+        "the used attempt is refunded",
         lambda: world.sql("select 1 from billing.orders where order_id = %s and state = 'refunded'", used),
     )
 
@@ -93,7 +93,7 @@ def test_certificate_and_exam_attempts_are_sold_and_refunded(school):
     page = f"/admin/sales/products/{products[exam]}"
     assert "нет срока действия" in expect_rejection(
         seller.send, page, page, term="month"
-    ), "a try is not sold for a month"
+    ), "an attempt is not sold for a month"
     assert "уже" in expect_rejection(
         seller.send, "/admin/sales/orders", "/admin/sales/orders", email=student["email"], product=products[design]
     ), "nobody gets a second certificate"

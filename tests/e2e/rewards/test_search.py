@@ -33,7 +33,7 @@ def test_a_certificate_and_an_exam_result_are_found(school):
         assert path in search(author, words)["certificate"], words
     for words in ("Khvoshchinskaya", "zamuzhnyaya", code):
         found = world.gateway("GET", f"/v1/certificates?q={words}")["certificates"]
-        assert certificate in [one["certificate_id"] for one in found], words
+        assert certificate in [row["certificate_id"] for row in found], words
     for words, count in (("zamuzhnyaya", 1), ("nobody", 0)):
         assert len(world.gateway("GET", f"/v1/exams/{exam}/participants?q={words}")["participants"]) == count
     (result,) = search(author, "замужняя")["exam_result"]

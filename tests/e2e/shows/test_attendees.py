@@ -51,7 +51,7 @@ def names_on(page):
     return [re.sub("<.*?>", "", name).strip() for name in re.findall(r"<div>\s*<strong>(.*?)</strong>", rows, re.S)]
 
 
-def holders(world, show, count):
+def wait_for_holders(world, show, count):
     def listed():
         return world.gateway("GET", f"/v1/shows/{show['show_id']}/attendees")["attendees"]
 
@@ -59,9 +59,9 @@ def holders(world, show, count):
     return listed()
 
 
-def audited(world, what, number):
+def audit_entries(world, action, number):
     return world.sql(
-        "select actor from accounts.audit_log where action = %s and target like %s", what, f"%/ticket/{number}"
+        "select actor from accounts.audit_log where action = %s and target like %s", action, f"%/ticket/{number}"
     )
 
 
@@ -73,7 +73,7 @@ def test_filters_combine_and_check_in_follows_the_rights(school):
     ((course,),) = world.sql("select product_id::text from billing.products where title = 'Весь курс'")
     page = people[1].send(f"/shop/{course}", f"/shop/{course}/order")
     pay(school, re.search(r"/purchases/([0-9a-f-]{36})", page)[1])
-    number = holders(world, show, 3)[0]["number"]
+    number = wait_for_holders(world, show, 3)[0]["number"]
     for query in ("Sokolova+maria", "Sokolava", number):
         assert names_on(author.get(f"{path}?q={query}"))[0] == "Мария Соколова", query
 
@@ -108,14 +108,14 @@ def test_filters_combine_and_check_in_follows_the_rights(school):
 
     post(author, f"{path}/{maria}/undo-check-in")
     assert names_on(author.get(f"{path}?status=attended")) == ["Олег Орлов"]
-    eventually(120, "the undoing is audited", lambda: audited(world, "ticket.undo_check_in", number))
-    assert len(audited(world, "ticket.check_in", number)) == 1
+    eventually(120, "the undoing is audited", lambda: audit_entries(world, "ticket.undo_check_in", number))
+    assert len(audit_entries(world, "ticket.check_in", number)) == 1
 
 
 def test_scanner_link_finds_names_and_undoes_only_its_own_check_ins(school):
     world, show, maria = school.world, add_show(school, FREE, hours=2), add_person(school, "Мария", "Соколова")
     buy(school, maria, show)
-    number, (front, yard) = holders(world, show, 1)[0]["number"], (add_entrance(world, show, t) for t in "AB")
+    number, (front, yard) = wait_for_holders(world, show, 1)[0]["number"], (add_entrance(world, show, t) for t in "AB")
     helper = add_person(school)
     helper.cookies.clear()
     for typed, is_found in (("sokolova", True), (str(number), True), (maria.email, False), (maria.email[:12], False)):
@@ -156,21 +156,25 @@ def test_guest_gets_a_ticket_whether_or_not_the_address_has_an_account(school, m
     assert ": 422 " in expect_rejection(author.send, path, path, name="Гость", email="nobody")
 
     host.send(path, path, name="Не Писать", email=blocker.email)
-    holders(world, show, 1)
+    wait_for_holders(world, show, 1)
     for name, address in (("Лев Докладчик", new), ("Лев Докладчик", new.upper()), ("Ада Гостья", stranger.email)):
         assert "Гость добавлен" in host.send(path, path, name=name, email=address)
-    assert sorted(one["name"] for one in holders(world, show, 3)) == ["Ада Гостья", "Лев Докладчик", "Не Писать"]
+    assert sorted(holder["name"] for holder in wait_for_holders(world, show, 3)) == [
+        "Ада Гостья",
+        "Лев Докладчик",
+        "Не Писать",
+    ]
     page = html.unescape(author.get(f"/admin{show['path']}/people"))
     assert page.count('href="/admin/students/') - page.count("/students/csv") == 3 and stranger.id not in page
     assert "уже есть билет" in expect_rejection(author.send, path, path, name="Лев", email=new)
     assert "мест нет" in expect_rejection(author.send, path, path, name="Лишний", email="late@example.org")
 
-    def letter_to(address):
+    def email_text_to(address):
         (message,) = eventually(120, "the guest has an email", lambda: mailbox[address])
         return message.get_body(["plain"]).get_content()
 
-    assert "/T/" in letter_to(new) and "/accept-ticket/" not in letter_to(new)
-    claim = re.search(r"/accept-ticket/\w+", letter_to(stranger.email))[0]
+    assert "/T/" in email_text_to(new) and "/accept-ticket/" not in email_text_to(new)
+    claim = re.search(r"/accept-ticket/\w+", email_text_to(stranger.email))[0]
     assert show["title"] in stranger.send(claim, claim)
     assert not mailbox[blocker.email]
     assert not world.sql("select 1 from accounts.event_log where event::text like %s", f"%{claim}%")
@@ -180,7 +184,7 @@ def test_gift_does_not_show_the_name_of_a_stranger(school):
     world, author, show = school.world, seller(school), add_show(school, hours=2)
     stranger, orders = add_person(school, "Тайное", "Имя"), "/admin/sales/orders"
     author.send(orders, orders, email=stranger.email, product=show["ticket_types"][0]["ticket_type_id"])
-    assert holders(world, show, 1)[0]["name"] == "Тайное Имя"  # An administrator sees everybody.
+    assert wait_for_holders(world, show, 1)[0]["name"] == "Тайное Имя"  # An administrator sees everybody.
     path = f"/admin{show['path']}/people"
     assert stranger.email in author.get(path) and "Тайное" not in author.get(path)
     assert names_on(author.get(f"{path}?q=taynoe")) == []
@@ -190,7 +194,7 @@ def test_gift_does_not_show_the_name_of_a_stranger(school):
     )
     post(author, f"{path}/{ticket}/check-in")
     world.gateway("POST", f"/v1/orders/{order}/refund", {"amount": "0", "reason": "a test"})
-    holders(world, show, 0)
+    wait_for_holders(world, show, 0)
     assert "Тайное" not in author.get(path)
 
 

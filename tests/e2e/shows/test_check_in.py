@@ -36,8 +36,9 @@ def scan(code, is_admitted=True, at=None):
 
 
 def upload_scans(world, link, *scans):
+    """Returns the verdict of each scan, or the status if the request is rejected."""
     status, response = call(world.gateway_url, "POST", f"{link}/scans", {"scans": scans}, timeout=120)
-    return [one["verdict"] for one in response["scans"]] if status == 200 else status
+    return [scan_result["verdict"] for scan_result in response["scans"]] if status == 200 else status
 
 
 @pytest.fixture
@@ -101,16 +102,16 @@ def test_two_phones_scan_online_and_offline(school, show, codes):
             meanwhile=f"http://127.0.0.1:{server.server_port}",
         )
     report = check_in_report(world, show)
-    (double,) = report["duplicates"]
-    assert (double["number"], {double["first_entrance"], double["entrance"]}) == (
+    (duplicate,) = report["duplicates"]
+    assert (duplicate["number"], {duplicate["first_entrance"], duplicate["entrance"]}) == (
         ticket_number(codes["twice"]),
         {"Главный вход", "Двор"},
-    ), double
-    assert [(one["number"], one["reason"]) for one in report["invalid"]] == [
+    ), duplicate
+    assert [(row["number"], row["reason"]) for row in report["invalid"]] == [
         (ticket_number(codes["returned_later"]), "returned")
     ], report
     assert (report["checked_in"], sum(quarter["checked_in"] for quarter in report["by_time"])) == (8, 8), report
-    front, yard = (one["rejected_scans"] for one in report["by_entrance"])
+    front, yard = (row["rejected_scans"] for row in report["by_entrance"])
     assert front >= 3 and yard == 1, report  # the camera video at the front entrance may have looped
     assert not world.sql(
         "select 1 from tickets.scans c join tickets.entrances d using (entrance_id) where show_id = %s"
@@ -139,24 +140,25 @@ def test_check_in_without_javascript(school, link, codes, earlier_check_ins):
 def test_scanner_link_is_limited_in_what_it_sends_and_reads(school, show, link, codes, earlier_check_ins):
     world = school.world
 
-    def stored():
+    def stored_scan_count():
         return world.sql(
             "select count(*) from tickets.scans join tickets.entrances using (entrance_id) where show_id = %s",
             show["show_id"],
         )[0][0]
 
-    def allowed(path):
-        with urllib.request.urlopen(world.gateway_url + path, timeout=120) as got:
+    def camera_and_wasm_allowed(path):
+        """(whether the response may use the camera, whether it may run WebAssembly)"""
+        with urllib.request.urlopen(world.gateway_url + path, timeout=120) as response:
             assert (
-                got.headers["Referrer-Policy"] == "strict-origin"
-                and "frame-ancestors 'none'" in got.headers["Content-Security-Policy"]
+                response.headers["Referrer-Policy"] == "strict-origin"
+                and "frame-ancestors 'none'" in response.headers["Content-Security-Policy"]
             )
             return (
-                "camera=(self)" in got.headers["Permissions-Policy"],
-                "wasm-unsafe-eval" in got.headers["Content-Security-Policy"],
+                "camera=(self)" in response.headers["Permissions-Policy"],
+                "wasm-unsafe-eval" in response.headers["Content-Security-Policy"],
             )
 
-    assert [allowed(path) for path in (link, f"{link}/reader.js", show["path"])] == [
+    assert [camera_and_wasm_allowed(path) for path in (link, f"{link}/reader.js", show["path"])] == [
         (True, True),
         (False, True),
         (False, False),
@@ -164,7 +166,7 @@ def test_scanner_link_is_limited_in_what_it_sends_and_reads(school, show, link, 
     listed = json.dumps(call(world.gateway_url, "GET", f"{link}/list")[1])
     assert not re.search(r"@|[0-9a-f]{8}-[0-9a-f]{4}|[0-9A-Z]{127}", listed), "the list has no address, id or code"
 
-    before = stored()
+    before = stored_scan_count()
     assert upload_scans(world, link, scan(codes["forged"]), scan(codes["other_show"]), scan("x")) == [
         "forged",
         "other_show",
@@ -176,20 +178,20 @@ def test_scanner_link_is_limited_in_what_it_sends_and_reads(school, show, link, 
         == upload_scans(world, "/entrance/unknown", scan("x" * 5000))
         == 413
     )
-    assert upload_scans(world, "/entrance/unknown", scan(codes["slow"])) == 404 and stored() == before
+    assert upload_scans(world, "/entrance/unknown", scan(codes["slow"])) == 404 and stored_scan_count() == before
     assert (
-        upload_scans(world, link, *[scan(codes["slow"], False) for _ in range(200)]) == ["duplicate"] * 200
-        and stored() == before + 10
+        upload_scans(world, link, *[scan(codes["slow"], is_admitted=False) for _ in range(200)]) == ["duplicate"] * 200
+        and stored_scan_count() == before + 10
     )
 
     (fresh,) = buy_ticket_codes(school, show, 1)
     scans = [scan(fresh) for _ in range(8)]
     with concurrent.futures.ThreadPoolExecutor(8) as phones:
-        verdicts = [one for one, in phones.map(lambda one: upload_scans(world, link, one), scans)]
+        verdicts = [verdict for verdict, in phones.map(lambda body: upload_scans(world, link, body), scans)]
     assert sorted(verdicts) == ["duplicate"] * 7 + ["in"], verdicts
     assert (
-        upload_scans(world, link, *[{**one, "is_admitted": False} for one in scans]) == verdicts
-        and stored() == before + 18
+        upload_scans(world, link, *[{**body, "is_admitted": False} for body in scans]) == verdicts
+        and stored_scan_count() == before + 18
     )
     report = check_in_report(world, show)
     assert (report["checked_in"], len(report["duplicates"])) == (
@@ -219,7 +221,9 @@ def test_scanned_ticket_is_valid_again_when_the_show_is_postponed(school):
     link, (code,) = add_entrance(world, show, "Вход"), buy_ticket_codes(school, show, 1)
     assert upload_scans(world, link, scan(code)) == ["in"]
     show = update_show(school, show, starts_at=in_hours(3), ends_at=in_hours(5))
-    assert upload_scans(world, link, scan(code, False)) == ["duplicate"], "an hour later is the same evening"
+    assert upload_scans(world, link, scan(code, is_admitted=False)) == [
+        "duplicate"
+    ], "an hour later is the same evening"
     show = update_show(school, show, starts_at=in_hours(7 * 24), ends_at=in_hours(7 * 24 + 2))
     update_show(school, show, starts_at=in_hours(2), ends_at=in_hours(4))  # the new day has come
     assert upload_scans(world, link, scan(code)) == ["in"]
@@ -237,8 +241,8 @@ def test_ticket_admits_on_each_day_of_a_show(school):
     assert number == ticket_number(code) and 12 <= (entered_at - midnight) / 3600 < 14
     assert "Прошли 1 из 2" in seller(school).get(link)
     report = check_in_report(world, show)
-    (double,) = report["duplicates"]
-    assert report["checked_in"] == 2 and double["first_at"] > in_hours(-1), report
+    (duplicate,) = report["duplicates"]
+    assert report["checked_in"] == 2 and duplicate["first_at"] > in_hours(-1), report
 
 
 def test_names_need_the_right_to_see_students(school, show, link, earlier_check_ins):

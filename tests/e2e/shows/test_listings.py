@@ -207,7 +207,7 @@ def test_stars_pay_only_for_online_shows(school):
     assert "/order" in buyer.get(f"/shop/{kind}")
     world.sql(
         "update tickets.ticket_types set currency = 'XTR' where ticket_type_id = %s", kind
-    )  # as a slice would that knows no such rule
+    )  # as if box-office did not check the currency
     eventually(120, "the seat is off sale", lambda: "/order" not in buyer.get(f"/shop/{kind}"), 0.5)
 
 

@@ -43,7 +43,7 @@ def exam(school):
 
 
 @pytest.fixture
-def attempt_count(school, exam):
+def attempt_product(school, exam):
     """The product that gives one more attempt at the exam."""
     author = seller(school)
     form = author.get(f"/admin/sales/new-product?item={exam}")
@@ -62,19 +62,19 @@ def free(school):
         yield product
 
 
-def test_ordering_several_units_and_a_free_product_in_the_browser(school, exam, attempt_count, free):
+def test_ordering_several_units_and_a_free_product_in_the_browser(school, exam, attempt_product, free):
     """Three attempts: ordered before signing in, paid in another currency, and one returned. A free seat in the Mini
     App."""
     world, buyer, guest = school.world, add_person(school), add_person(school)
     telegram = world.control("POST", "/telegram/users", {"first_name": "Анна", "language_code": "ru"})["user"]
     link_account(world, telegram - OFFSET, guest.id)
-    ((shop,),) = world.sql("select seller_id::text from billing.products where product_id = %s", attempt_count)
+    ((shop,),) = world.sql("select seller_id::text from billing.products where product_id = %s", attempt_product)
     school.browse(
         "shows_orders.mjs",
         author=school.sign_in_link(SELLER),
         buyer=[school.sign_in_link(buyer.email) for _ in range(2)],
         shop=shop,
-        attempt_count=attempt_count,
+        attemptProduct=attempt_product,
         free=free,
         sandbox=world.sandbox_url,
         bot=BOT_TOKEN,
@@ -90,15 +90,15 @@ def test_ordering_several_units_and_a_free_product_in_the_browser(school, exam, 
     assert world.sql("select state from billing.orders where user_id = %s", guest.id) == [("paid",)]
 
 
-def test_refunds_of_uneven_shares_add_up(school, attempt_count):
+def test_refunds_of_uneven_shares_add_up(school, attempt_product):
     """The sandbox's YooKassa rejects a receipt whose lines don't add up."""
     world, author, buyer = school.world, seller(school), add_person(school)
     world.gateway(
         "PUT",
         f"/v1/promo-codes/{uuid.uuid4()}",
-        {"code": "RUBLE", "amount_off": {"currency": "RUB", "amount": "1"}, "product_id": attempt_count},
+        {"code": "RUBLE", "amount_off": {"currency": "RUB", "amount": "1"}, "product_id": attempt_product},
     )
-    page, form = f"/shop/{attempt_count}?quantity=3&from=%3Dvk", f"/shop/{attempt_count}/order"
+    page, form = f"/shop/{attempt_product}?quantity=3&from=%3Dvk", f"/shop/{attempt_product}/order"
     for quantity in ("0", "11", "два"):
         assert ": 400" in expect_rejection(
             buyer.send, page, form, payment_method="yookassa RUB 89900", quantity=quantity

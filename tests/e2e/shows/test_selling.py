@@ -64,7 +64,9 @@ def test_form_handles_clock_changes_and_concurrent_edits(school):
     assert "наступает дважды" in expect_rejection(lambda: author.get(url, fields))
     with concurrent.futures.ThreadPoolExecutor() as threads:
         list(threads.map(lambda _: author.get(url, {**fields, "repeat": "second"}), range(2)))
-    (show,) = [one for one in world.gateway("GET", "/v1/shows?limit=100")["shows"] if one["title"] == "Ночь кода"]
+    (show,) = [
+        listed for listed in world.gateway("GET", "/v1/shows?limit=100")["shows"] if listed["title"] == "Ночь кода"
+    ]
     assert show["starts_at"].startswith(f"{last_sunday(10)}T01:30") and (show["version"], show["state"]) == (
         1,
         "draft",
@@ -79,8 +81,8 @@ def test_form_handles_clock_changes_and_concurrent_edits(school):
     url, first = load_form(author, f"/admin{show['path']}/edit")
     edit_show(author, show, description="Первая правка")
     assert "кто-то изменил" in expect_rejection(lambda: author.get(url, {**first, "description": "Вторая правка"}))
-    now = world.gateway("GET", f"/v1/shows/{show['show_id']}")
-    assert (now["description"], now["starts_at"]) == ("Первая правка", show["starts_at"]), now
+    saved = world.gateway("GET", f"/v1/shows/{show['show_id']}")
+    assert (saved["description"], saved["starts_at"]) == ("Первая правка", show["starts_at"]), saved
     author.send(f"/admin{show['path']}/edit", f"/admin{show['path']}/delete")
     world.gateway("GET", f"/v1/shows/{show['show_id']}", expect=(404,))
 
@@ -115,13 +117,13 @@ def test_changes_and_cancellation_reach_buyers_and_the_waitlist(school):
     at_venue = datetime.datetime.fromisoformat(show["starts_at"]) + datetime.timedelta(hours=3)
     phone.wait_for_message("New venue", f"at {at_venue:%H:%M} (Moscow, UTC+3)", "Арбат", limit=120)
     edit_show(author, show, **{"ticket_types[0].remove": "on"})
-    now = world.gateway("GET", f"/v1/shows/{show['show_id']}")
-    assert ([kind["is_enabled"] for kind in now["ticket_types"]], now["sold"], now["sequence"]) == (
+    saved = world.gateway("GET", f"/v1/shows/{show['show_id']}")
+    assert ([kind["is_enabled"] for kind in saved["ticket_types"]], saved["sold"], saved["sequence"]) == (
         [False, True],
         2,
         1,
-    ), now
-    assert now["income"] == [{"currency": "RUB", "amount": "1000.00"}], now
+    ), saved
+    assert saved["income"] == [{"currency": "RUB", "amount": "1000.00"}], saved
     assert "Партер" not in add_person(school).get(show["path"]) and ">Ваш билет<" in buyer.get(show["path"])
 
     # A member without the refunds permission can cancel, and the owner then refunds.

@@ -169,20 +169,24 @@ def test_transfer_refund_and_account_merge_by_the_api(school, show):
     """The seller refunds unit after unit; the holder's terms change; two accounts are merged, and the result is
     deleted."""
     world, anna, friend = school.world, add_person(school), add_person(school)
-    scanned, handed, named, plain, asked = tickets = buy(school, anna, show, quantity=5)
-    bought, annas, friends = (
+    scanned, transferred, named, plain, requested = tickets = buy(school, anna, show, quantity=5)
+    bought, annas_api, friends_api = (
         order_of(world, plain),
         personal_api_client(world, anna),
         personal_api_client(world, friend),
     )
     world.sql(SCAN, scanned, scanned)
-    assert annas("POST", f"tickets/{scanned}/transfer")[0] == 409
-    secret = {"secret": annas("POST", f"tickets/{handed}/transfer")[1]["secret"]}
-    assert [api("POST", "accepted-tickets", secret)[0] for api in (annas, friends, friends)] == [409, 200, 404]
-    assert annas("PUT", f"tickets/{named}/name", {"name": "x" * 101})[0] == 400
-    assert annas("PUT", f"tickets/{named}/name", {"name": "Борис Орлов"})[1]["name"] == "Борис Орлов"
+    assert annas_api("POST", f"tickets/{scanned}/transfer")[0] == 409
+    secret = {"secret": annas_api("POST", f"tickets/{transferred}/transfer")[1]["secret"]}
+    assert [api("POST", "accepted-tickets", secret)[0] for api in (annas_api, friends_api, friends_api)] == [
+        409,
+        200,
+        404,
+    ]
+    assert annas_api("PUT", f"tickets/{named}/name", {"name": "x" * 101})[0] == 400
+    assert annas_api("PUT", f"tickets/{named}/name", {"name": "Борис Орлов"})[1]["name"] == "Борис Орлов"
 
-    terms = annas("GET", f"tickets/{asked}/return")[1]
+    terms = annas_api("GET", f"tickets/{requested}/return")[1]
     assert terms == {
         "is_possible": True,
         "needs_approval": False,
@@ -191,16 +195,19 @@ def test_transfer_refund_and_account_merge_by_the_api(school, show):
         "amount": "500.00",
     }, terms
     backdate_payment(world, bought, 40)
-    read = {"currency": "RUB", "amount": "500.00", "needs_approval": False}
-    assert annas("POST", f"tickets/{asked}/return", read)[0] == 409
-    assert annas("POST", f"tickets/{asked}/return", {**read, "needs_approval": True})[1]["request"] == "requested"
+    shown_terms = {"currency": "RUB", "amount": "500.00", "needs_approval": False}
+    assert annas_api("POST", f"tickets/{requested}/return", shown_terms)[0] == 409
+    assert (
+        annas_api("POST", f"tickets/{requested}/return", {**shown_terms, "needs_approval": True})[1]["request"]
+        == "requested"
+    )
     requests = f"/v1/shows/{show['show_id']}/refund-requests"
-    assert [r["ticket_id"] for r in world.gateway("GET", requests)["requests"]] == [asked]
+    assert [r["ticket_id"] for r in world.gateway("GET", requests)["requests"]] == [requested]
     for status in (204, 409):
-        world.gateway("POST", f"{requests}/{asked}", {"is_granted": False}, expect=(status,))
-    assert "declined" in annas("GET", f"tickets/{asked}/return")[1]["blocked_reason"]
+        world.gateway("POST", f"{requests}/{requested}", {"is_granted": False}, expect=(status,))
+    assert "declined" in annas_api("GET", f"tickets/{requested}/return")[1]["blocked_reason"]
 
-    for unit_count, left in ((2, [scanned, handed, named]), (1, [scanned, handed])):
+    for unit_count, left in ((2, [scanned, transferred, named]), (1, [scanned, transferred])):
         world.gateway("POST", f"/v1/orders/{bought}/refund", {"unit_count": unit_count, "reason": "a test"})
         eventually(
             120,
@@ -250,7 +257,7 @@ def test_cancelled_show_is_refunded_in_full_even_after_its_start(school):
     world.gateway("POST", cancellation, {"refund": False})
     assert "решает продавец" in anna.get(
         f"/tickets/{tickets[0]}/return"
-    ), "the scale does not cut the price of a cancelled show"
+    ), "the refund schedule does not cut the price of a cancelled show"
     assert re.search(
         r"1\s000\s₽", re.search(r"По условиям[^<]*", anna.get(f"/purchases/{bought}"))[0]
     ), "nor does it on the order's page"

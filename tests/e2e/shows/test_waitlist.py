@@ -26,14 +26,14 @@ def offer_of(world, person):
     )[0][0]
 
 
-def assert_notified(world, person, what):
+def assert_notified(world, person, notification_kind):
     return eventually(
         120,
-        f"the person is notified: {what}",
+        f"the person is notified: {notification_kind}",
         lambda: world.sql(
             "select 1 from telegram.notification_requests where user_id = %s and deduplication_key like %s",
             person.id,
-            f"%waiting/%/{what}",
+            f"%waiting/%/{notification_kind}",
         ),
     )
 
@@ -79,9 +79,9 @@ def test_waitlist_offers_seats_once_enough_are_free(school):
     world, show = school.world, add_show(
         school, ticket_types=(("Партер", "500", None), ("Балкон", "300", None)), capacity=2, hours=10
     )
-    family, single, program = add_person(school, "Семён", "Волков"), add_person(school), add_person(school)
+    family, single, api_user = add_person(school, "Семён", "Волков"), add_person(school), add_person(school)
     key = re.search(
-        r"cgk_[\w-]{20,}", program.send("/profile/api-keys", "/profile/api-keys", name="line", **{"scope-me": "on"})
+        r"cgk_[\w-]{20,}", api_user.send("/profile/api-keys", "/profile/api-keys", name="line", **{"scope-me": "on"})
     )[0]
     entry_path = f"/v1/me/waitlist/{show['ticket_types'][0]['ticket_type_id']}"
     assert call(world.gateway_url, "PUT", entry_path, {}, key)[1]["error"] == "not_sold_out"
@@ -92,7 +92,7 @@ def test_waitlist_offers_seats_once_enough_are_free(school):
     assert call(world.gateway_url, "PUT", entry_path, {"quantity": 3}, key)[1]["waitlist_position"] == 2
 
     waiting = seller(school).get(f"/admin{show['path']}/people?status=waitlist")
-    assert all(person.email in waiting for person in (family, single, program)) and "Орлов" not in waiting
+    assert all(person.email in waiting for person in (family, single, api_user)) and "Орлов" not in waiting
 
     noon = f"Etc/GMT{time.gmtime().tm_hour - 12:+d}"  # offers pause at night
     world.sql("update tickets.shows set time_zone = %s where show_id = %s", noon, show["show_id"])
@@ -109,31 +109,32 @@ def test_waitlist_offers_seats_once_enough_are_free(school):
     assert "Свободно 1 место, а вам нужно 2" in family.get(waitlist_path(show))
     assert "Нужно больше мест?" in single.get(show["path"])
     listed = world.gateway("GET", f"/v1/products/{show['ticket_types'][0]['ticket_type_id']}/waitlist")
-    assert [(one["email"], one["reason"]) for one in listed["people"]] == [
+    assert [(row["email"], row["reason"]) for row in listed["people"]] == [
         (family.email, "too_few_seats"),
-        (program.email, "too_few_seats"),
+        (api_user.email, "too_few_seats"),
     ]
 
     set_capacity(world, show, 4)
     offer = offer_of(world, family)
     assert "Держим для вас 2 места" in family.get(waitlist_path(show))
-    numbers = world.gateway("GET", f"/v1/shows/{show['show_id']}/analytics")
-    assert [numbers[name] for name in ("sold", "held", "free", "waiting")] == [2, 2, 0, 1], numbers
+    analytics = world.gateway("GET", f"/v1/shows/{show['show_id']}/analytics")
+    assert [analytics[name] for name in ("sold", "held", "free", "waiting")] == [2, 2, 0, 1], analytics
     family.send(f"/purchases/{offer}", f"/purchases/{offer}/pay")
     pay(school, offer)
     assert [
-        one["waitlist_position"]
-        for one in call(world.gateway_url, "GET", "/v1/me/waitlist", None, key)[1]["waitlist_entries"]
+        row["waitlist_position"]
+        for row in call(world.gateway_url, "GET", "/v1/me/waitlist", None, key)[1]["waitlist_entries"]
     ] == [1]
     assert world.sql(
-        "select data ->> 'quantity' from accounts.v_personal_data where user_id = %s and data ? 'waits_for'", program.id
+        "select data ->> 'quantity' from accounts.v_personal_data where user_id = %s and data ? 'waits_for'",
+        api_user.id,
     ) == [("3",)]
     assert call(world.gateway_url, "DELETE", entry_path, None, key)[0] == 204
     assert not world.gateway("GET", f"/v1/products/{show['ticket_types'][0]['ticket_type_id']}/waitlist")["people"]
     api = f"/v1/shows/{show['show_id']}"
     eventually(120, "everybody has a ticket", lambda: world.gateway("GET", f"{api}/attendees")["tickets"] == 4)
     sources = world.gateway("GET", f"{api}/analytics")["sources"]
-    assert [(one["tracking_tag"], one["seats"], one["paid"]) for one in sources] == [
+    assert [(row["tracking_tag"], row["seats"], row["paid"]) for row in sources] == [
         ("tg", 2, "1000.00"),
         ("vk", 2, "1000.00"),
     ]
@@ -155,16 +156,20 @@ def test_staff_read_analytics_and_attendees(school, sold_show):
         "select order_id::text from tickets.tickets where ticket_id = %s", first["attendees"][0]["ticket_id"]
     )[0]
     world.gateway("POST", f"/v1/orders/{order_id}/refund", {"amount": "100", "reason": "A bad seat"})
-    numbers = world.gateway("GET", f"{api}/analytics")
-    assert [(one["tracking_tag"], one["seats"], one["paid"], one["refunded"]) for one in numbers["sources"]] == [
+    analytics = world.gateway("GET", f"{api}/analytics")
+    assert [(row["tracking_tag"], row["seats"], row["paid"], row["refunded"]) for row in analytics["sources"]] == [
         ("tg", 2, "1000.00", "0.00"),
         ("vk", 2, "1000.00", "100.00"),
-    ], numbers
-    assert (numbers["checked_in"], sum(day["seats"] for day in numbers["days"]), numbers["totals"][0]["paid"]) == (
+    ], analytics
+    assert (
+        analytics["checked_in"],
+        sum(day["seats"] for day in analytics["days"]),
+        analytics["totals"][0]["paid"],
+    ) == (
         1,
         4,
         "2000.00",
-    ), numbers
+    ), analytics
 
     member = add_person(school)
     world.sql(
@@ -212,8 +217,8 @@ def test_free_seats_are_offered_and_no_shows_are_counted(school):
     for person in (guest, robot):
         buy(school, person, next_show)
     assert [
-        one["missed_free_event_count"]
-        for one in world.gateway("GET", f"/v1/shows/{next_show['show_id']}/attendees")["attendees"]
+        row["missed_free_event_count"]
+        for row in world.gateway("GET", f"/v1/shows/{next_show['show_id']}/attendees")["attendees"]
     ] == [0, 1]
     late.send(waitlist_path(next_show), waitlist_path(next_show))
     seller(school).send(f"/admin{next_show['path']}/cancel", f"/admin{next_show['path']}/cancel")

@@ -26,10 +26,10 @@ def fetch(world, path):
     """As an anonymous visitor: (status, headers, body)."""
     request = urllib.request.Request(urllib.parse.urljoin(world.gateway_url, path), headers={"Accept-Language": "ru"})
     try:
-        with urllib.request.urlopen(request, timeout=120) as got:
-            return got.status, got.headers, got.read()
-    except urllib.error.HTTPError as no:
-        return no.code, no.headers, no.read()
+        with urllib.request.urlopen(request, timeout=120) as response:
+            return response.status, response.headers, response.read()
+    except urllib.error.HTTPError as rejection:
+        return rejection.code, rejection.headers, rejection.read()
 
 
 def decode_qr(image):
@@ -64,7 +64,7 @@ def daylight_saving_change():
 def assert_not_logged(world, secrets):
     assert not find_traces(world, secrets)
     for daemon in ("web-gateway", "box-office", "telegram-bot"):
-        assert not [one for one in secrets if one.upper() in world.log(daemon).upper()], daemon
+        assert not [secret for secret in secrets if secret.upper() in world.log(daemon).upper()], daemon
 
 
 def buy_four_tickets(school, anna, friend, hall):
@@ -108,8 +108,12 @@ def test_code_opens_only_a_valid_ticket_and_shows_nothing_private(school):
         ("X", 404, "недействительный"),
     ):
         for file in ("", "/ticket.pdf", "/event.ics"):
-            got = fetch(world, f"/T/{code}{file}")
-            assert got[0] == status and text in got[2].decode() and b"ticket-qr" not in got[2], (code, file, got[0])
+            response = fetch(world, f"/T/{code}{file}")
+            assert response[0] == status and text in response[2].decode() and b"ticket-qr" not in response[2], (
+                code,
+                file,
+                response[0],
+            )
     _, headers, pdf = fetch(world, f"/T/{valid}/ticket.pdf")
     assert headers["X-Robots-Tag"] == "noindex" and "no-store" in headers["Cache-Control"]
     printed = subprocess.run(["pdftoppm", "-r", "100", "-png"], input=pdf, capture_output=True, check=True).stdout
@@ -151,7 +155,7 @@ def calendar_versions(school, anna, night, ticket_id):
     versions.append(fetch(world, url)[2])
     assert not re.search(rb"[0-9A-Z]{60}|meet\.example", b"".join(versions).replace(b"\r\n ", b""))
     newer = re.search(r"/ticket-calendar/\w+/events\.ics", anna.send("/tickets", "/ticket-calendar", intent="renew"))[0]
-    assert [fetch(world, one)[0] for one in (url, newer)] == [404, 200]
+    assert [fetch(world, link)[0] for link in (url, newer)] == [404, 200]
     anna.send("/tickets", "/ticket-calendar", intent="off")
     assert fetch(world, newer)[0] == 404
     return [version.decode() for version in versions], url.split("/")[2]
@@ -195,7 +199,7 @@ def test_tickets_reach_the_wallet_the_calendar_and_telegram(school):
         friend.id,
     )
     begins = move_start_to_next_hour(school, hall)
-    seen = school.browse(
+    calendar_events_json = school.browse(
         "shows_wallet.mjs",
         links=[school.sign_in_link(anna.email) for _ in range(2)],
         bot=BOT_TOKEN,
@@ -205,7 +209,7 @@ def test_tickets_reach_the_wallet_the_calendar_and_telegram(school):
         calendars=calendars,
     )
     file, first, moved, cancelled = (
-        [e for e in events if e["uid"].startswith(night["show_id"])] for events in json.loads(seen)
+        [e for e in events if e["uid"].startswith(night["show_id"])] for events in json.loads(calendar_events_json)
     )
     event = {
         "uid": f"{night['show_id']}@coursegate",
@@ -219,7 +223,7 @@ def test_tickets_reach_the_wallet_the_calendar_and_telegram(school):
     assert file == first == [event], (file, first)
     assert moved == [{**event, "start": starts_at.replace("T00:", "T01:"), "sequence": 1}], moved
     assert cancelled == [{**moved[0], "sequence": 2, "status": "CANCELLED"}], cancelled
-    assert sorted(e["summary"] for e in json.loads(seen)[1]) == [
+    assert sorted(e["summary"] for e in json.loads(calendar_events_json)[1]) == [
         "Вечер вопросов",
         "Живой урок",
         night["title"],

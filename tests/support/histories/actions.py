@@ -8,7 +8,7 @@ from support.histories.verdict import PLAYERS_DOMAIN, STUDENTS_FOR_ALARM
 from support.world import DAEMONS, Failed, wait
 from visitor import Refused
 
-# The clock's steps, in seconds, until we can know of an action.
+# How long the daemons may take to notice an action, as the steps of the simulated clock in seconds.
 AT_ONCE = ()
 NEXT_SWEEP = (301,)
 WITHIN_A_DAY = (84_400, 1000, 1000)
@@ -36,7 +36,8 @@ class NotApplicable(Exception):
 
 
 def action(known, weight=1, **choices):
-    """Parameters named course, lesson, target or student are drawn from the school, and the others from `choices`."""
+    """Registers an action. `known` is one of the three delays above, and `weight` is how often it is drawn.
+    Parameters named course, lesson, target or student are drawn from the school, and the others from `choices`."""
 
     def register(function):
         function.known, function.weight, function.choices = known, weight, choices
@@ -67,7 +68,7 @@ def edit_on_stepik(school, course, lessons):
 
 
 # ---- the author ----------------------------------------------------------------------------------
-@action(AT_ONCE, 6, video=("ready", "by_form", "by_table", "processing", "outside_subscription"))
+@action(AT_ONCE, weight=6, video=("ready", "by_form", "by_table", "processing", "outside_subscription"))
 def attach_video(school, lesson, video):
     require_listed(lesson)
     require_boomstream(school, lesson.course)
@@ -103,7 +104,7 @@ def remove_video(school, lesson):
     school.attach(lesson, None)
 
 
-@action(AT_ONCE, 12)
+@action(AT_ONCE, weight=12)
 def move_video(school, lesson, target):
     require(lesson.video and not target.video and target.course is lesson.course)
     require_listed(target)
@@ -126,7 +127,7 @@ def move_video(school, lesson, target):
     lesson.video, target.video = None, lesson.video
 
 
-@action(AT_ONCE, 6)
+@action(AT_ONCE, weight=6)
 def repair_video(school, lesson):
     require(lesson.video and lesson.video.cause())
     require_boomstream(school, lesson.course)
@@ -137,7 +138,7 @@ def repair_video(school, lesson):
     video.state, video.is_in_subscription, video.is_unseen = "ready", True, False
 
 
-@action(AT_ONCE, 5, rule=("on_pass", "on_enrollment", "manual"), unlocked=("keep", "lock"))
+@action(AT_ONCE, weight=5, rule=("on_pass", "on_enrollment", "manual"), unlocked=("keep", "lock"))
 def set_rule(school, lesson, rule, unlocked):
     require_listed(lesson)
     require(rule != lesson.rule)
@@ -168,14 +169,14 @@ def set_rule(school, lesson, rule, unlocked):
         access.predates_rule, access.may_predate_rule = access.stays_unlocked, access.may_stay_unlocked
 
 
-@action(AT_ONCE, 6, decision=("open", "close", "reset"))
+@action(AT_ONCE, weight=6, decision=("open", "close", "reset"))
 def decide(school, student, lesson, decision):
     access = school.access[student, lesson]
     require_listed(lesson)
     require(lesson.video and not lesson.course.has_expired and student.is_linked)  # else the form does not offer it
     require(decision != "open" or lesson.course not in student.closed_courses)
     fields = {"course": lesson.course.id, f"lesson-{lesson.id}": "on", "intent": decision, "reason": "a test"}
-    school.submit(f"/admin/students/{student.user_id}/lessons", once=uuid.uuid4(), **fields)
+    school.submit(f"/admin/students/{student.user_id}/lessons", nonce=uuid.uuid4(), **fields)
     access.manual = {"open": True, "close": False, "reset": None}[decision]
     if decision != "open":
         still_allowed = school.rule_allows(student, lesson) if decision == "reset" else NO
@@ -185,7 +186,7 @@ def decide(school, student, lesson, decision):
         access.by_stepik_id, access.may_be_accounts = NO, False
 
 
-@action(AT_ONCE, 3)
+@action(AT_ONCE, weight=3)
 def close_course(school, student, course):
     require(course not in student.closed_courses and student.is_linked)  # else the author may not know the student
     request = {"reason": "a test", "message_to_student": "Please write to me."}
@@ -193,20 +194,20 @@ def close_course(school, student, course):
     student.closed_courses[course] = request["message_to_student"]
 
 
-@action(AT_ONCE, 15)
+@action(AT_ONCE, weight=15)
 def reopen_course(school, student, course):
     require(course in student.closed_courses)
     school.world.gateway("DELETE", f"/v1/users/{student.user_id}/courses/{course.id}/closure", {"reason": "a test"})
     del student.closed_courses[course]
 
 
-@action(AT_ONCE, 3)
+@action(AT_ONCE, weight=3)
 def toggle_unlock_on_review(school, course):
     course.unlocks_on_review = not course.unlocks_on_review
     school.change_course(course, unlock_on_review=course.unlocks_on_review)
 
 
-@action(AT_ONCE, 6, scope=("lesson", "module"), date=("soon", "later", "past", "none"))
+@action(AT_ONCE, weight=6, scope=("lesson", "module"), date=("soon", "later", "past", "none"))
 def set_date(school, lesson, scope, date):
     require_listed(lesson)
     require(scope == "lesson" or not lesson.course.unseen)  # else the author may see the lesson in another module
@@ -230,7 +231,7 @@ def expire_access(school, course):
     course.has_expired = True
 
 
-@action(AT_ONCE, 20)
+@action(AT_ONCE, weight=20)
 def extend_access(school, course):
     require(course.has_expired)
     school.change_course(course, access_until=None)
@@ -244,7 +245,7 @@ def enter_wrong_key(school, course, provider):
     course.wrong_key = provider
 
 
-@action(NEXT_SWEEP, 4)
+@action(NEXT_SWEEP, weight=4)
 def rotate_key(school, course):
     """At Boomstream. Only this course gets the new key, so its cohorts keep a dead one."""
     sharing = school.sharing(course)
@@ -256,7 +257,7 @@ def rotate_key(school, course):
         other.wrong_key = None if other is course else "boomstream"
 
 
-@action(NEXT_SWEEP, 20)
+@action(NEXT_SWEEP, weight=20)
 def enter_right_key(school, course):
     require(course.wrong_key)
     school.change_course(
@@ -265,7 +266,7 @@ def enter_right_key(school, course):
     course.wrong_key = None
 
 
-@action(NEXT_SWEEP, 3)
+@action(NEXT_SWEEP, weight=3)
 def copy_course(school, course):
     require(len(school.courses) == 2 and not course.is_transferred)  # the recipient's keys are not ours to copy
     require(not school.faults["stepik"] and not course.wrong_key and not course.unseen)  # the copy needs its lessons
@@ -275,35 +276,35 @@ def copy_course(school, course):
             video.is_unseen |= bool(video.cause())
 
 
-@action(NEXT_SWEEP, 3)
+@action(NEXT_SWEEP, weight=3)
 def pause(school, course):
     require(not course.is_paused)
     school.change_course(course, state="paused")
     course.is_paused = True
 
 
-@action(NEXT_SWEEP, 10)
+@action(NEXT_SWEEP, weight=10)
 def resume(school, course):
     require(course.is_paused and not course.is_archived)
     school.change_course(course, state="connected")
     course.is_paused = False
 
 
-@action(NEXT_SWEEP, 3)
+@action(NEXT_SWEEP, weight=3)
 def archive(school, course):
     require(not course.is_archived)
     school.submit(f"/admin/courses/{course.id}/archive", action="archive")
     course.is_archived = course.is_paused = True
 
 
-@action(NEXT_SWEEP, 10)
+@action(NEXT_SWEEP, weight=10)
 def restore(school, course):
     require(course.is_archived)
     school.submit(f"/admin/courses/{course.id}/archive", action="restore")
     course.is_archived = course.is_paused = False
 
 
-@action(NEXT_SWEEP, 3)
+@action(NEXT_SWEEP, weight=3)
 def transfer(school, course):
     """The former author revokes their Stepik application, and returns as a co-author for the rest of the history."""
     require(not course.is_transferred)
@@ -325,7 +326,7 @@ def transfer(school, course):
 
 
 # ---- another author, who has another Boomstream project and knows every code ---------------------
-@action(AT_ONCE, 6, video=("hers", "own"))
+@action(AT_ONCE, weight=6, video=("hers", "own"))
 def rival_grants(school, student, lesson, video):
     """With the lesson's subscription code. It may be refused, and must not change anything in the lesson's course."""
     require(lesson.video)
@@ -343,8 +344,10 @@ def rival_grants(school, student, lesson, video):
 
 
 # ---- on Stepik -----------------------------------------------------------------------------------
-def add_on_stepik(school, course, **how):
-    lesson = school.add_lesson(course, f"{course.name}{1 + sum(one.course is course for one in school.lessons)}", **how)
+def add_on_stepik(school, course, **options):
+    lesson = school.add_lesson(
+        course, f"{course.name}{1 + sum(one.course is course for one in school.lessons)}", **options
+    )
     school.lessons.append(lesson)
     edit_on_stepik(school, course, [lesson])
     lesson.is_known = not school.misses_edits(course)
@@ -361,7 +364,7 @@ def add_theory(school, course):
     add_on_stepik(school, course, tasks=0, module=1)
 
 
-@action(WITHIN_A_DAY, 2, change=("move", "delete"))
+@action(WITHIN_A_DAY, weight=2, change=("move", "delete"))
 def change_lesson(school, lesson, change):
     course = lesson.course
     require(not lesson.is_deleted and len(course.outline()) > 1)  # a course that is suddenly empty is not believed
@@ -376,7 +379,7 @@ def change_lesson(school, lesson, change):
     edit_on_stepik(school, course, [lesson])
 
 
-@action(WITHIN_A_DAY, 4, change=("add", "delete", "disable", "enable"))
+@action(WITHIN_A_DAY, weight=4, change=("add", "delete", "disable", "enable"))
 def change_step(school, lesson, change):
     require(not lesson.is_deleted)
     if change == "add":  # in front, which moves the other steps
@@ -394,7 +397,7 @@ def change_step(school, lesson, change):
     edit_on_stepik(school, lesson.course, [lesson])
 
 
-@action(WITHIN_A_DAY, 2, limit=("1", "5", "none"))
+@action(WITHIN_A_DAY, weight=2, limit=("1", "5", "none"))
 def limit_attempts(school, lesson, limit):
     require(lesson.tasks and not lesson.is_deleted)
     school.limit_attempts(lesson.course, max(lesson.tasks), None if limit == "none" else int(limit))
@@ -411,7 +414,7 @@ MODULE_DATES = {
 }
 
 
-@action(WITHIN_A_DAY, 4, dates=tuple(MODULE_DATES))
+@action(WITHIN_A_DAY, weight=4, dates=tuple(MODULE_DATES))
 def schedule_module(school, lesson, dates):
     require(not lesson.is_deleted)
     module, dates = lesson.module, {name: school.noon_in(days) for name, days in MODULE_DATES[dates].items()}
@@ -421,7 +424,7 @@ def schedule_module(school, lesson, dates):
     edit_on_stepik(school, lesson.course, module.lessons)
 
 
-@action(WITHIN_A_DAY, 2, refusal=("forbidden", "quiet"))
+@action(WITHIN_A_DAY, weight=2, refusal=("forbidden", "quiet"))
 def switch_plan(school, course, refusal):
     require(not school.misses_edits(course))  # else the model cannot tell which tokens we keep
     course.is_free = not course.is_free
@@ -432,7 +435,7 @@ def switch_plan(school, course, refusal):
 
 
 # ---- on Boomstream -------------------------------------------------------------------------------
-@action(WITHIN_A_DAY, 3, how=("delete", "leave_subscription"))
+@action(WITHIN_A_DAY, weight=3, how=("delete", "leave_subscription"))
 def break_video(school, lesson, how):
     require(lesson.video and not lesson.video.cause())
     require(how == "delete" or school.faults["boomstream"] not in ("errors", "hangs"))  # the test uses its API
@@ -445,7 +448,7 @@ def break_video(school, lesson, how):
         lesson.video.is_in_subscription = False
 
 
-@action(AT_ONCE, 2)  # from the players that fail
+@action(AT_ONCE, weight=2)  # noticed when a student's player fails
 def delete_buyers(school, course):
     require(school.faults["boomstream"] not in ("errors", "hangs"))  # the test uses its API
     for (_, lesson), access in school.access.items():
@@ -458,7 +461,7 @@ def delete_buyers(school, course):
 
 @action(AT_ONCE)
 def unlock_with_false_success(school, student, lesson):
-    require(school.buyers(lesson.course))  # the trial before a course's first buyer would notice it
+    require(school.buyers(lesson.course))  # else the duplicate email probe would notice it first
     school.configure_sandbox(false_success=True)
     try:
         decide(school, student, lesson, "open")
@@ -467,7 +470,7 @@ def unlock_with_false_success(school, student, lesson):
         school.configure_sandbox(false_success=False)
 
 
-@action(AT_ONCE, 2)
+@action(AT_ONCE, weight=2)
 def break_player(school):
     """The API works, but the player refuses our site."""
     require(not school.player_fails)
@@ -475,14 +478,14 @@ def break_player(school):
     school.player_fails = True
 
 
-@action(AT_ONCE, 8)
+@action(AT_ONCE, weight=8)
 def repair_player(school):
     require(school.player_fails)
     school.configure_sandbox(allowed_domain="")
     school.player_fails = False
 
 
-@action(AT_ONCE, 12)
+@action(AT_ONCE, weight=12)
 def invite_everybody(school, lesson):
     """With the guests, enough students try the player for its alarm."""
     require_listed(lesson)
@@ -496,7 +499,7 @@ def invite_everybody(school, lesson):
 
 
 # ---- students, who also watch every video after each action --------------------------------------
-@action(NEXT_SWEEP, 22, tasks=("all", "all", "first"))
+@action(NEXT_SWEEP, weight=22, tasks=("all", "all", "first"))
 def solve(school, student, lesson, tasks):
     """A review, if there is one, comes at once."""
     require(lesson.course in student.courses and not lesson.is_deleted)
@@ -512,7 +515,7 @@ def solve_others(school, student, lesson, step):
         student.solved.add(other)
 
 
-@action(NEXT_SWEEP, 20)
+@action(NEXT_SWEEP, weight=20)
 def send_for_review(school, student, lesson):
     require(lesson.course in student.courses and not lesson.is_deleted)
     require(steps := school.reviewed_tasks.intersection(school.solvable_tasks(student, lesson)))
@@ -521,7 +524,7 @@ def send_for_review(school, student, lesson):
     student.sent.add(max(steps))
 
 
-@action(NEXT_SWEEP, 30)
+@action(NEXT_SWEEP, weight=30)
 def accept_review(school, student, lesson):
     require(lesson.course in student.courses and not lesson.is_deleted)
     require(steps := lesson.tasks & student.sent - student.solved)
@@ -529,7 +532,7 @@ def accept_review(school, student, lesson):
     student.solved.add(max(steps))
 
 
-@action(NEXT_SWEEP, 6, others=("solved", "left"))
+@action(NEXT_SWEEP, weight=6, others=("solved", "left"))
 def answer_wrongly(school, student, lesson, others):
     """Three times, which Stepik also reports as the limit of a task that has none."""
     require(lesson.course in student.courses and not lesson.is_deleted)
@@ -557,7 +560,7 @@ def leave(school, student, course):
     set_enrollment(school, student, course, False)
 
 
-@action(NEXT_SWEEP, 20)
+@action(NEXT_SWEEP, weight=20)
 def enrol(school, student, course):
     set_enrollment(school, student, course, True)
     # Without a gradebook, a student who has left is looked up rarely, so they press "Refresh progress".
@@ -580,13 +583,13 @@ def unlink(school, student):
     student.is_linked = student.has_token = False
 
 
-@action(NEXT_SWEEP, 10)
+@action(NEXT_SWEEP, weight=10)
 def connect(school, student):
     require(not student.has_token and not school.faults["stepik"])  # the sign-in needs Stepik
     school.connect_stepik(student)
 
 
-@action(NEXT_SWEEP, 4)
+@action(NEXT_SWEEP, weight=4)
 def link_to_new_account(school, student):
     require(not school.faults["stepik"])  # the sign-in needs Stepik
     if student.is_linked:
@@ -624,7 +627,7 @@ def merge(school, source_id, student):
     school.world.gateway("POST", f"/v1/users/{student.user_id}/merge", request)
 
 
-@action(AT_ONCE, 8)
+@action(AT_ONCE, weight=8)
 def merge_accounts(school, student):
     require(former := student.former_account)
     pairs = [(school.access[former, lesson], school.access[student, lesson]) for lesson in school.lessons]
@@ -647,7 +650,7 @@ def merge_accounts(school, student):
     student.former_account = None
 
 
-@action(NEXT_SWEEP, 3)
+@action(NEXT_SWEEP, weight=3)
 def merge_into_new_account(school, student):
     source_id, student.login = student.user_id, student.login + "3"
     student.user_id = school.add_account(student.login)
@@ -658,44 +661,44 @@ def merge_into_new_account(school, student):
 
 
 # ---- failures ------------------------------------------------------------------------------------
-@action(NEXT_SWEEP, 7, provider=tuple(FAULTS), fault=tuple(STEPIK_FAULTS | BOOMSTREAM_FAULTS))
+@action(NEXT_SWEEP, weight=7, provider=tuple(FAULTS), fault=tuple(STEPIK_FAULTS | BOOMSTREAM_FAULTS))
 def fail(school, provider, fault):
     require(not school.faults[provider] and fault in FAULTS[provider])
-    school.faults[provider], how = fault, FAULTS[provider][fault]
-    if "kind" in how:
-        rule = {"target": provider, "path": "/api", "share": 1, **how}
+    school.faults[provider], settings = fault, FAULTS[provider][fault]
+    if "kind" in settings:
+        rule = {"target": provider, "path": "/api", "share": 1, **settings}
         school.fault_ids[provider] = school.world.control("POST", "/faults", rule)["id"]
     else:
-        school.configure_sandbox(**how)
+        school.configure_sandbox(**settings)
 
 
-@action(NEXT_SWEEP, 5, mode=("listed", "refused", "filtered", "delayed", "misordered"))
+@action(NEXT_SWEEP, weight=5, mode=("listed", "refused", "filtered", "delayed", "misordered"))
 def distort_submissions(school, mode):
-    """They are only hints, so this is no excuse for a video that does not play."""
+    """Stepik's list of submissions is only a hint for polling, so every earned video must still play."""
     school.configure_sandbox(submissions=mode)
 
 
-@action(NEXT_SWEEP, 25, provider=tuple(FAULTS))
+@action(NEXT_SWEEP, weight=25, provider=tuple(FAULTS))
 def recover(school, provider):
     require(school.faults[provider])
-    how, school.faults[provider] = FAULTS[provider][school.faults[provider]], None
-    if "kind" in how:
+    settings, school.faults[provider] = FAULTS[provider][school.faults[provider]], None
+    if "kind" in settings:
         school.world.control("DELETE", f"/faults/{school.fault_ids[provider]}")
         # A circuit stays open for ten real seconds, in which the simulated clock would use up the whole deadline.
         if any(school.world.metric(daemon, "coursegate_upstream_circuit") for daemon in DAEMONS):
             wait(10)
             school.seconds_ahead -= 10  # the clock's next step is that much shorter, so the deadline stays
     else:
-        school.configure_sandbox(**{name: type(value)() for name, value in how.items()})
+        school.configure_sandbox(**{name: type(value)() for name, value in settings.items()})
 
 
-@action(NEXT_SWEEP, 2, daemon=DAEMONS)
+@action(NEXT_SWEEP, weight=2, daemon=DAEMONS)
 def kill(school, daemon):
     school.world.kill_and_restart(daemon)
     school.world.wait_ready(daemon)
 
 
-@action(NEXT_SWEEP, 2, daemon=DAEMONS)
+@action(NEXT_SWEEP, weight=2, daemon=DAEMONS)
 def unlock_and_kill(school, student, lesson, daemon):
     decide(school, student, lesson, "open")
     kill(school, daemon)
@@ -706,8 +709,8 @@ def wait_a_day(school):
     pass
 
 
-@action((1,), 4)
+@action((1,), weight=4)
 def reach_date(school):
-    """The next one of ours or of Stepik."""
+    """Moves the clock past the next unlock date, or the next date of a module on Stepik."""
     require(date := school.next_date())
     school.move_clock(int(date - school.now()) + 1)

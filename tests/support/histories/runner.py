@@ -12,9 +12,10 @@ from support.histories.verdict import FinalVerdict, Verdict
 from support.simulated_time import world_with_clock
 from support.world import DAEMONS, Failed
 
-# The five minutes from when we could know. Each retry with a backoff needs a step of its own.
+# A video must play within five minutes of when the daemons could notice it. These are the clock's steps through that
+# time, in seconds: each retry with a backoff needs a step of its own.
 DEADLINE_STEPS = (0, 15, 15, 30, 30, 30, 30, 30, 30, 30, 30)
-# The rest of them passes in real time, because timeouts and circuit breakers ignore the wall clock.
+# The rest of the five minutes passes in real time, because timeouts and circuit breakers ignore the wall clock.
 REAL_SECONDS = 30
 # No date passes within this many seconds of a step, because the model does not say what comes first.
 DATE_MARGIN = 1800
@@ -78,21 +79,23 @@ class History:
     def draw(self, seed, steps, is_focused):
         """A focused history has one student, one course and a random part of the actions. Its steps meet in the same
         lesson far more often, and most faults need several steps that do."""
-        dice, school = random.Random(seed), self.school
-        unused = dice.sample(sorted(ACTIONS.keys() - {"solve"}), len(ACTIONS) - 1)
+        rng, school = random.Random(seed), self.school
+        unused = rng.sample(sorted(ACTIONS.keys() - {"solve"}), len(ACTIONS) - 1)
         names = ["solve", *(unused.pop() for _ in range(FOCUSED_ACTIONS if is_focused else len(unused)))]
-        student, course = school.students[0], dice.choice(school.courses)
+        student, course = school.students[0], rng.choice(school.courses)
         misses = 0
 
-        def is_in_focus(one):
-            if isinstance(one, Student):
-                return one is student
-            return not isinstance(one, (Course, Lesson)) or getattr(one, "course", one) in school.sharing(course)
+        def is_in_focus(argument):
+            if isinstance(argument, Student):
+                return argument is student
+            return not isinstance(argument, (Course, Lesson)) or getattr(
+                argument, "course", argument
+            ) in school.sharing(course)
 
         while len(self.lines) < steps:
-            (name,) = dice.choices(names, [ACTIONS[name].weight for name in names])
+            (name,) = rng.choices(names, [ACTIONS[name].weight for name in names])
             words = [
-                dice.choice([word for word, one in choices if not is_focused or is_in_focus(one)])
+                rng.choice([word for word, argument in choices if not is_focused or is_in_focus(argument)])
                 for choices in self._choices(ACTIONS[name])
             ]
             try:

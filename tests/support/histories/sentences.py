@@ -100,8 +100,8 @@ def names_day(sentence, date):
 
 
 def wrong_sentence(model, student, lesson, stage, sentence):
-    if stage not in (true := true_stages(model, student, lesson)):
-        return f"reads {stage} ({sentence}), but what is true is {sorted(true, key=str)}"
+    if stage not in (accepted := true_stages(model, student, lesson)):
+        return f"reads {stage} ({sentence}), but what is true is {sorted(accepted, key=str)}"
     if stage and not re.search(SENTENCES[stage], sentence) or "Your access has ended" in sentence:
         return f"reads “{sentence}” at the stage {stage}"
     if stage == "course_closed" and student.closed_courses[lesson.course] not in sentence:

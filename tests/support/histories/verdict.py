@@ -156,17 +156,21 @@ class Verdict:
     def _unexplained_players(self, problems):
         """Boomstream's API knows nothing of a failing player. A student is offered help, and five raise an alarm."""
         for course, (student, lesson, frame) in self._refused_frames.items():
-            failed = {who for (who, at), video in self.playing.items() if at.course is course and video is at.video}
+            failed = {
+                viewer
+                for (viewer, watched), video in self.playing.items()
+                if watched.course is course and video is watched.video
+            }
             alarms = problems[course.id] & PLAYER_PROBLEMS
             if len(failed) >= STUDENTS_FOR_ALARM and not alarms:
                 yield f"the player fails for {len(failed)} students of {course.name}, without an alarm"
             elif not lesson.video.cause() and not any(
                 self.school.is_down("boomstream", c) for c in self.school.courses
             ):
-                true = ["Other students could not start"] if "playback_failing" in alarms else []
-                true += [] if true and len(failed) >= STUDENTS_FOR_ALARM else ["You have access to this video"]
+                accepted = ["Other students could not start"] if "playback_failing" in alarms else []
+                accepted += [] if accepted and len(failed) >= STUDENTS_FOR_ALARM else ["You have access to this video"]
                 diagnosis = self._ask_for_help(student, frame)
-                if not any(sentence in diagnosis for sentence in true):
+                if not any(sentence in diagnosis for sentence in accepted):
                     yield f"{student.name} {lesson.name}: the player fails, and the student reads {diagnosis}"
 
     def _surplus_codes(self):

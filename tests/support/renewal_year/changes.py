@@ -27,10 +27,10 @@ def change(goods=ALL_GOODS, providers=tuple(PRICES), in_trouble=False, is_shared
 
 
 def next_renewal(*subscriptions):
-    before = [(s, s.renewals) for s in subscriptions]
-    while any(s.is_live and s.renewals == count for s, count in before):
+    before = [(subscription, subscription.renewals) for subscription in subscriptions]
+    while any(subscription.is_live and subscription.renewals == count for subscription, count in before):
         yield
-    return all(s.renewals > count for s, count in before)
+    return all(subscription.renewals > count for subscription, count in before)
 
 
 def next_renewal_or_longer(year, *subscriptions):
@@ -39,113 +39,128 @@ def next_renewal_or_longer(year, *subscriptions):
     return has_mattered
 
 
-def failed_renewal(year, s):
-    year.shop.decline(s, "insufficient_funds")
-    s.is_declined = True
-    while s.is_live and not s.failure_told_at:
+def failed_renewal(year, subscription):
+    year.shop.decline(subscription, "insufficient_funds")
+    subscription.is_declined = True
+    while subscription.is_live and not subscription.failure_told_at:
         yield
-    return s.is_live
+    return subscription.is_live
 
 
 # ---- the seller ----------------------------------------------------------------------------------
 @change(providers=CARDS)
-def rotate_key(year, s):
-    account, everybody = year.model.accounts[s.provider], year.model.live(s.provider)
-    confirmation = {"subscriptions_affected": len(everybody)} if any(t.account != account for t in everybody) else {}
-    assert year.shop.save_new_key(s.provider, account, **confirmation), "a new key of the same account is refused"
-    return next_renewal(s)
+def rotate_key(year, subscription):
+    account, everybody = year.model.accounts[subscription.provider], year.model.live(subscription.provider)
+    confirmation = (
+        {"subscriptions_affected": len(everybody)} if any(sibling.account != account for sibling in everybody) else {}
+    )
+    assert year.shop.save_new_key(
+        subscription.provider, account, **confirmation
+    ), "a new key of the same account is refused"
+    return next_renewal(subscription)
 
 
 @change(providers=CARDS)
-def switch_account(year, s):
+def switch_account(year, subscription):
     """For a new legal entity, or by a mistake that the first failed renewal reveals."""
 
     def switch():
-        account, everybody = 1 - year.model.accounts[s.provider], year.model.live(s.provider)
-        if any(t.account != account for t in everybody):
-            assert not year.shop.save_new_key(s.provider, account), "another account is saved without a confirmation"
-        assert year.shop.save_new_key(s.provider, account, subscriptions_affected=len(everybody))
-        year.model.accounts[s.provider] = account
-        for t in everybody:
-            t.excused_until = year.shop.now()
+        account, everybody = 1 - year.model.accounts[subscription.provider], year.model.live(subscription.provider)
+        if any(sibling.account != account for sibling in everybody):
+            assert not year.shop.save_new_key(
+                subscription.provider, account
+            ), "another account is saved without a confirmation"
+        assert year.shop.save_new_key(subscription.provider, account, subscriptions_affected=len(everybody))
+        year.model.accounts[subscription.provider] = account
+        for sibling in everybody:
+            sibling.excused_until = year.shop.now()
 
     switch()
-    while s.is_live and not s.failure_told_at and s.account != year.model.accounts[s.provider]:
+    while (
+        subscription.is_live
+        and not subscription.failure_told_at
+        and subscription.account != year.model.accounts[subscription.provider]
+    ):
         yield
     if year.rng.random() < 0.5:
         switch()
-    return bool(s.failure_told_at)
+    return bool(subscription.failure_told_at)
 
 
 @change(in_trouble=True)
-def change_price(year, s):
+def change_price(year, subscription):
     amount = year.rng.choice(("100", "3000"))
-    year.shop.edit_product(s, prices=[{"currency": currency, "amount": amount} for currency, _ in PRICES.values()])
-    return next_renewal(s)
+    year.shop.edit_product(
+        subscription, prices=[{"currency": currency, "amount": amount} for currency, _ in PRICES.values()]
+    )
+    return next_renewal(subscription)
 
 
 @change(in_trouble=True)
-def change_terms(year, s):
-    year.shop.edit_product(s, term=year.rng.choice(("year", "forever")))
+def change_terms(year, subscription):
+    year.shop.edit_product(subscription, term=year.rng.choice(("year", "forever")))
     year.shop.visit(AUTHOR).send("/admin/sales/terms", "/admin/sales/terms", offer=f"The offer of {year.shop.now()}.")
-    return next_renewal(s)
+    return next_renewal(subscription)
 
 
 @change([LESSON, CHANNEL])
-def add_contents(year, s):
-    s.offered = s.goods | WHOLE_COURSE
-    year.shop.edit_product(s, contents=year.shop.contents(s.offered))
-    return next_renewal(s)
+def add_contents(year, subscription):
+    subscription.offered = subscription.goods | WHOLE_COURSE
+    year.shop.edit_product(subscription, contents=year.shop.contents(subscription.offered))
+    return next_renewal(subscription)
 
 
 @change([WHOLE_COURSE, BUNDLE], in_trouble=True)
-def remove_contents(year, s):
-    s.offered = LESSON
-    year.shop.edit_product(s, contents=year.shop.contents(s.offered))
-    return next_renewal(s)
+def remove_contents(year, subscription):
+    subscription.offered = LESSON
+    year.shop.edit_product(subscription, contents=year.shop.contents(subscription.offered))
+    return next_renewal(subscription)
 
 
 @change(in_trouble=True)
-def stop_selling(year, s):
-    year.shop.edit_product(s, state="withdrawn")
-    return next_renewal(s)
+def stop_selling(year, subscription):
+    year.shop.edit_product(subscription, state="withdrawn")
+    return next_renewal(subscription)
 
 
-def banned(year, s):
-    channels.set_status(year.shop, year.shop.chat, s.phone, "kicked")
-    s.person.blocked |= CHANNEL
-    has_mattered = yield from next_renewal_or_longer(year, s)
-    channels.set_status(year.shop, year.shop.chat, s.phone, "left")
-    s.person.blocked -= CHANNEL
+def banned(year, subscription):
+    channels.set_status(year.shop, year.shop.chat, subscription.phone, "kicked")
+    subscription.person.blocked |= CHANNEL
+    has_mattered = yield from next_renewal_or_longer(year, subscription)
+    channels.set_status(year.shop, year.shop.chat, subscription.phone, "left")
+    subscription.person.blocked -= CHANNEL
     return has_mattered
 
 
 @change([CHANNEL])
-def ban(year, s):
-    return banned(year, s)
+def ban(year, subscription):
+    return banned(year, subscription)
 
 
 @change([BUNDLE])
-def ban_from_part_of_bundle(year, s):
-    return banned(year, s)
+def ban_from_part_of_bundle(year, subscription):
+    return banned(year, subscription)
 
 
 @change([LESSON, WHOLE_COURSE])
-def lock_lessons(year, s):
-    parts = s.goods
+def lock_lessons(year, subscription):
+    parts = subscription.goods
 
-    def decide(what):
+    def decide(intent):
         for course, lesson in map(year.shop.lessons.get, sorted(parts)):
-            fields = {"course": course, f"lesson-{lesson}": "on", "intent": what, "reason": "a test"}
-            year.shop.submit(f"/admin/students/{s.user_id}/lessons", once=uuid.uuid4(), **fields)
+            fields = {"course": course, f"lesson-{lesson}": "on", "intent": intent, "reason": "a test"}
+            year.shop.submit(f"/admin/students/{subscription.user_id}/lessons", nonce=uuid.uuid4(), **fields)
         for part in parts:
-            year.shop.hurry(f"“{what}” holds for {s}", lambda: what == "reset" or not year.shop.can_watch(s, part))
+            year.shop.hurry(
+                f"“{intent}” holds for {subscription}",
+                lambda: intent == "reset" or not year.shop.can_watch(subscription, part),
+            )
 
     decide("close")
-    s.person.blocked |= parts
-    has_mattered = yield from next_renewal_or_longer(year, s)
+    subscription.person.blocked |= parts
+    has_mattered = yield from next_renewal_or_longer(year, subscription)
     decide("reset")
-    s.person.blocked -= parts
+    subscription.person.blocked -= parts
     return has_mattered
 
 
@@ -170,7 +185,9 @@ def pause_course(year, *subscriptions):
 
 
 def archived(year, meanwhile):
-    path, count = f"/admin/courses/{SECOND_COURSE}/archive", sum(s.goods == OTHER_COURSE for s in year.model.live())
+    path, count = f"/admin/courses/{SECOND_COURSE}/archive", sum(
+        subscription.goods == OTHER_COURSE for subscription in year.model.live()
+    )
     year.shop.submit(path, action="archive", subscriptions_ending=count)
     year.model.archived = OTHER_COURSE
     yield from meanwhile
@@ -181,7 +198,7 @@ def archived(year, meanwhile):
 @change([OTHER_COURSE], is_shared=True)
 def archive(year, *subscriptions):
     yield from archived(year, next_renewal(*subscriptions))
-    return all(s.was_due_while_archived for s in subscriptions)
+    return all(subscription.was_due_while_archived for subscription in subscriptions)
 
 
 @change([OTHER_COURSE], is_shared=True)
@@ -190,139 +207,145 @@ def archive_briefly(year, *_):
 
 
 @change(in_trouble=True)
-def cancel_as_seller(year, s):
+def cancel_as_seller(year, subscription):
     if year.rng.random() < 0.5:
-        year.shop.cancel_as_seller(s)
+        year.shop.cancel_as_seller(subscription)
     else:
-        year.shop.submit(f"/admin/sales/products/{s.product}/end-subscriptions", subscriptions_ending=1)
-    year.note_decision(s, "The seller cancelled")
+        year.shop.submit(f"/admin/sales/products/{subscription.product}/end-subscriptions", subscriptions_ending=1)
+    year.note_decision(subscription, "The seller cancelled")
 
 
 @change()
-def refund(year, s):
-    year.model.refunded.add(year.shop.latest_payment(s))
-    year.shop.refund(s)
-    s.periods -= 1
-    year.note_decision(s, "was refunded")
+def refund(year, subscription):
+    year.model.refunded.add(year.shop.latest_payment(subscription))
+    year.shop.refund(subscription)
+    subscription.periods -= 1
+    year.note_decision(subscription, "was refunded")
 
 
 @change(providers=CARDS)
-def refund_at_provider(year, s):
-    year.model.refunded.add(payment := year.shop.latest_payment(s))
+def refund_at_provider(year, subscription):
+    year.model.refunded.add(payment := year.shop.latest_payment(subscription))
     year.shop.world.control("POST", f"/payments/{payment}/refund", {})
     year.shop.reconcile()  # the webhook may be lost
-    s.periods -= 1
-    year.note_decision(s, "was refunded")
+    subscription.periods -= 1
+    year.note_decision(subscription, "was refunded")
 
 
 # ---- the buyer -----------------------------------------------------------------------------------
 @change([LESSON, CHANNEL, BUNDLE])
-def upgrade(year, s):
-    year.subscribe(year.rng.choice(list(PRICES)), s.goods | WHOLE_COURSE, s, s.person)
-    year.note_decision(s, REPLACED)
+def upgrade(year, subscription):
+    year.subscribe(year.rng.choice(list(PRICES)), subscription.goods | WHOLE_COURSE, subscription, subscription.person)
+    year.note_decision(subscription, REPLACED)
 
 
 @change()
-def buy_for_life(year, s):
-    order = year.shop.order(s, year.shop.sell(f"{s.title} for life", s.next_goods, term="forever"))
-    year.shop.pay(s, order)
+def buy_for_life(year, subscription):
+    order = year.shop.order(
+        subscription, year.shop.sell(f"{subscription.title} for life", subscription.next_goods, term="forever")
+    )
+    year.shop.pay(subscription, order)
     year.shop.wait_until_paid(order)
-    s.person.owned |= s.next_goods
-    year.note_decision(s, REPLACED)
+    subscription.person.owned |= subscription.next_goods
+    year.note_decision(subscription, REPLACED)
 
 
-def add_account(year, s):
-    email = f"other.{s.email}"
+def add_account(year, subscription):
+    email = f"other.{subscription.email}"
     user = year.shop.world.gateway("POST", "/v1/users", {"email": email, "locale": "en"})["id"]
-    return Subscriber(s.provider, email, user, s.phone)
+    return Subscriber(subscription.provider, email, user, subscription.phone)
 
 
-def merge_into(year, s, other):
-    request = {"from": s.user_id, "dry_run": False, "reason": "one person"}
+def merge_into(year, subscription, other):
+    request = {"from": subscription.user_id, "dry_run": False, "reason": "one person"}
     year.shop.world.gateway("POST", f"/v1/users/{other.user_id}/merge", request)
     left = "select from billing.orders where user_id = %s"
-    year.shop.hurry("the orders have moved", lambda: not year.shop.world.sql(left, s.user_id))
-    for t in year.model.of_person(s.person):
-        t.user_id, t.email = other.user_id, other.email
+    year.shop.hurry("the orders have moved", lambda: not year.shop.world.sql(left, subscription.user_id))
+    for sibling in year.model.of_person(subscription.person):
+        sibling.user_id, sibling.email = other.user_id, other.email
 
 
 @change(in_trouble=True)
-def merge_accounts(year, s):
-    merge_into(year, s, add_account(year, s))
-    return next_renewal(s)
+def merge_accounts(year, subscription):
+    merge_into(year, subscription, add_account(year, subscription))
+    return next_renewal(subscription)
 
 
 @change([LESSON])
-def merge_with_subscriber(year, s):
-    merge_into(year, s, year.subscribe(year.rng.choice(CARDS), WHOLE_COURSE, add_account(year, s), s.person))
-    year.note_decision(s, REPLACED)
+def merge_with_subscriber(year, subscription):
+    merge_into(
+        year,
+        subscription,
+        year.subscribe(year.rng.choice(CARDS), WHOLE_COURSE, add_account(year, subscription), subscription.person),
+    )
+    year.note_decision(subscription, REPLACED)
 
 
 @change(providers=CARDS)
-def change_card(year, s):
-    if not year.shop.now() + STEP < s.due_at < year.shop.now() + 32 * DAY:
+def change_card(year, subscription):
+    if not year.shop.now() + STEP < subscription.due_at < year.shop.now() + 32 * DAY:
         return False
-    year.shop.decline(s, "expired_card")  # so a charge of the old card would be missed
-    s.is_paying_by_hand = True
-    assert year.shop.change_card(s), f"{s} cannot change its card"
-    return next_renewal(s)
+    year.shop.decline(subscription, "expired_card")  # so a charge of the old card would be missed
+    subscription.is_paying_by_hand = True
+    assert year.shop.change_card(subscription), f"{subscription} cannot change its card"
+    return next_renewal(subscription)
 
 
 @change(providers=CARDS)
-def abandon_card_change(year, s):
-    return bool(year.shop.begin_card_change(s)) and next_renewal(s)
+def abandon_card_change(year, subscription):
+    return bool(year.shop.begin_card_change(subscription)) and next_renewal(subscription)
 
 
 @change(in_trouble=True)
-def change_address(year, s):
-    email = f"new.{s.email}"
-    year.shop.world.gateway("PATCH", f"/v1/users/{s.user_id}", {"email": email})
-    for t in year.model.of_person(s.person):
-        t.email = email
-    return next_renewal(s)
+def change_address(year, subscription):
+    email = f"new.{subscription.email}"
+    year.shop.world.gateway("PATCH", f"/v1/users/{subscription.user_id}", {"email": email})
+    for sibling in year.model.of_person(subscription.person):
+        sibling.email = email
+    return next_renewal(subscription)
 
 
 @change(in_trouble=True)
-def cancel(year, s):
-    year.shop.cancel_on_site(s)
-    year.note_decision(s, "You cancelled")
+def cancel(year, subscription):
+    year.shop.cancel_on_site(subscription)
+    year.note_decision(subscription, "You cancelled")
 
 
 @change()
-def cancel_during_charge(year, s):
-    year.when_due.append((s, cancel))
-    while s.is_live:
+def cancel_during_charge(year, subscription):
+    year.when_due.append((subscription, cancel))
+    while subscription.is_live:
         yield
-    return (s, cancel) not in year.when_due
+    return (subscription, cancel) not in year.when_due
 
 
 @change(providers=["stripe"])
-def dispute(year, s):
-    year.shop.world.control("POST", f"/payments/{year.shop.latest_payment(s)}/dispute", {})
+def dispute(year, subscription):
+    year.shop.world.control("POST", f"/payments/{year.shop.latest_payment(subscription)}/dispute", {})
     year.shop.reconcile()  # the webhook may be lost
-    s.periods -= 1
-    year.note_decision(s, "was disputed")
+    subscription.periods -= 1
+    year.note_decision(subscription, "was disputed")
 
 
 @change(providers=CARDS)  # Telegram does not retry
-def run_short_of_money(year, s):
-    has_failed = yield from failed_renewal(year, s)
+def run_short_of_money(year, subscription):
+    has_failed = yield from failed_renewal(year, subscription)
     if has_failed:
-        year.shop.decline(s, "")
-        s.is_declined, s.excused_until = False, year.shop.now()
+        year.shop.decline(subscription, "")
+        subscription.is_declined, subscription.excused_until = False, year.shop.now()
     return has_failed
 
 
 @change()
-def pay_by_hand(year, s):
+def pay_by_hand(year, subscription):
     """The runner pays for everybody who is asked to."""
-    return failed_renewal(year, s)
+    return failed_renewal(year, subscription)
 
 
 @change()
-def never_pay_again(year, s):
-    s.pays_when_asked = False
-    yield from failed_renewal(year, s)
-    while s.is_live:
+def never_pay_again(year, subscription):
+    subscription.pays_when_asked = False
+    yield from failed_renewal(year, subscription)
+    while subscription.is_live:
         yield
-    return bool(s.failure_told_at) and not s.decision
+    return bool(subscription.failure_told_at) and not subscription.decision

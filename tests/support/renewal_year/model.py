@@ -89,23 +89,33 @@ class Model:
         self.refunded = set()  # the payments that somebody has decided to refund
 
     def live(self, provider=None):
-        return [s for s in self.subscriptions if s.is_live and provider in (None, s.provider)]
+        return [
+            subscription
+            for subscription in self.subscriptions
+            if subscription.is_live and provider in (None, subscription.provider)
+        ]
 
     def of_person(self, person):
-        return [s for s in self.subscriptions if s.person is person]
+        return [subscription for subscription in self.subscriptions if subscription.person is person]
 
     def is_on_sale(self, goods):
         return not goods & (self.paused | self.archived)
 
-    def is_usable(self, s):
-        return bool(s.next_goods - s.person.blocked - s.person.owned - self.paused - self.archived)
+    def is_usable(self, subscription):
+        return bool(
+            subscription.next_goods
+            - subscription.person.blocked
+            - subscription.person.owned
+            - self.paused
+            - self.archived
+        )
 
-    def can_be_charged(self, s):
-        return not s.is_declined and s.account == self.accounts[s.provider]
+    def can_be_charged(self, subscription):
+        return not subscription.is_declined and subscription.account == self.accounts[subscription.provider]
 
-    def is_untroubled(self, s):
+    def is_untroubled(self, subscription):
         return (
-            self.can_be_charged(s)
-            and self.is_on_sale(s.goods)
-            and not (s.person.blocked or s.is_held or s.failure_told_at)
+            self.can_be_charged(subscription)
+            and self.is_on_sale(subscription.goods)
+            and not (subscription.person.blocked or subscription.is_held or subscription.failure_told_at)
         )

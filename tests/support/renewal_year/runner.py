@@ -63,29 +63,36 @@ class Year:
     def subscribe(self, provider, goods, buyer=None, person=None):
         shop, title = self.shop, f"Club {len(self.model.subscriptions) + 1}"
         buyer = buyer or shop.add_buyer(provider)
-        s = Subscription(
+        subscription = Subscription(
             provider, buyer.email, buyer.user_id, buyer.phone, person=person or Person(), title=title,
             product=shop.sell(title, goods), goods=goods, offered=goods, account=self.model.accounts[provider],
             anchor=shop.now(), is_paying_by_hand=True,
         )  # fmt: skip
-        s.order = shop.order(s, s.product, renews="on")
-        shop.pay(s, s.order)
-        shop.wait_until_paid(s.order)
-        self.model.subscriptions.append(s)
-        self.log(f"{s} begins as {s.order}")
-        return s
+        subscription.order = shop.order(subscription, subscription.product, renews="on")
+        shop.pay(subscription, subscription.order)
+        shop.wait_until_paid(subscription.order)
+        self.model.subscriptions.append(subscription)
+        self.log(f"{subscription} begins as {subscription.order}")
+        return subscription
 
-    def note_decision(self, s, explanation):
-        s.decision, s.decided_at = explanation, self.shop.now()
+    def note_decision(self, subscription, explanation):
+        subscription.decision, subscription.decided_at = explanation, self.shop.now()
 
     def _choose(self, change, provider):
         """A subscription that suits the change, or a new one. Some get a second change while their first one lasts."""
         may_overlap = self.day < LAST_DRAWN_DAY and self.rng.random() < 0.5
-        busy = [s for one, theirs, _ in self.running if one.is_shared or not may_overlap for s in theirs]
+        busy = [
+            subscription
+            for one, theirs, _ in self.running
+            if one.is_shared or not may_overlap
+            for subscription in theirs
+        ]
         suitable = [
-            s
-            for s in self.model.live(provider)
-            if s.goods in change.goods and s not in busy and (change.in_trouble or self.model.is_untroubled(s))
+            subscription
+            for subscription in self.model.live(provider)
+            if subscription.goods in change.goods
+            and subscription not in busy
+            and (change.in_trouble or self.model.is_untroubled(subscription))
         ]
         if suitable:
             return self.rng.choice(suitable)
@@ -97,8 +104,8 @@ class Year:
         subscriptions = [self._choose(change, provider) for provider in providers]
         self.log(f"{change.__name__}: {', '.join(map(str, subscriptions))}")
         self._continue(change, subscriptions, change(self, *subscriptions))
-        for s in subscriptions:
-            s.person.players.clear()  # the site must still lead them to the video
+        for subscription in subscriptions:
+            subscription.person.players.clear()  # the site must still lead them to the video
         self._judge(*([] if change.is_shared else subscriptions))
 
     def _continue(self, change, subscriptions, outcome):
@@ -109,7 +116,7 @@ class Year:
             except StopIteration as end:
                 outcome = end.value
                 self.log(f"{change.__name__} is over: {', '.join(map(str, subscriptions))}")
-        providers = [s.provider for s in subscriptions]
+        providers = [subscription.provider for subscription in subscriptions]
         if outcome is False:
             self.planned.append((self.day, change, providers))
         else:
@@ -117,16 +124,23 @@ class Year:
 
     def _make_changes(self):
         model = self.model
-        unusable, obstacles = [s for s in model.live() if not model.is_usable(s)], model.paused | model.archived
+        unusable, obstacles = [
+            subscription for subscription in model.live() if not model.is_usable(subscription)
+        ], model.paused | model.archived
         running, self.running = self.running, []
         for one in running:
             self._continue(*one)
-        resumed = [s for s in unusable if model.is_usable(s)]
+        resumed = [subscription for subscription in unusable if model.is_usable(subscription)]
         if resumed or obstacles != model.paused | model.archived:
             self._resume(resumed)
-        for s in model.live():
-            if s.failure_told_at and s.pays_when_asked and not model.can_be_charged(s) and model.is_usable(s):
-                self._pay_by_hand(s)
+        for subscription in model.live():
+            if (
+                subscription.failure_told_at
+                and subscription.pays_when_asked
+                and not model.can_be_charged(subscription)
+                and model.is_usable(subscription)
+            ):
+                self._pay_by_hand(subscription)
         for plan in list(self.planned):
             day, change, providers = plan
             if day <= self.day and any(map(model.is_on_sale, change.goods)):
@@ -137,19 +151,23 @@ class Year:
         """Billing has an hour to notice that they are usable again, and then gives a day's notice of the charge."""
         self.shop.settle()
         self.shop.skip(HOUR)
-        for s in subscriptions:
-            s.excused_until = self.shop.now()
-            if s.provider != "stars" or s.is_held:
-                s.postpone_to(self.shop.now() + DAY)
+        for subscription in subscriptions:
+            subscription.excused_until = self.shop.now()
+            if subscription.provider != "stars" or subscription.is_held:
+                subscription.postpone_to(self.shop.now() + DAY)
         self._judge()
 
-    def _pay_by_hand(self, s):
-        self.log(f"{s} pays by hand")
-        self.shop.pay_by_hand(s)
-        self.shop.decline(s, "")
-        s.is_paying_by_hand, s.is_declined, s.account = True, False, self.model.accounts[s.provider]
-        s.renewals += 1
-        self._judge(s)
+    def _pay_by_hand(self, subscription):
+        self.log(f"{subscription} pays by hand")
+        self.shop.pay_by_hand(subscription)
+        self.shop.decline(subscription, "")
+        subscription.is_paying_by_hand, subscription.is_declined, subscription.account = (
+            True,
+            False,
+            self.model.accounts[subscription.provider],
+        )
+        subscription.renewals += 1
+        self._judge(subscription)
 
     # ---- time ------------------------------------------------------------------------------------
     def _judge(self, *concerned):
@@ -160,13 +178,19 @@ class Year:
         """Goes to the next step, and past the charges that Telegram makes on that day."""
         self.day += STEP.days
         moment = self.start + self.day * DAY
-        charges = [s.due_at for s in self.model.live("stars") if s.due_at < moment + DAY]
+        charges = [
+            subscription.due_at for subscription in self.model.live("stars") if subscription.due_at < moment + DAY
+        ]
         self.shop.jump_to(max([moment, *charges]) + HOUR / 60)
         self.shop.renew_at_telegram()
 
     def _is_quiet(self, day):
         """Whether no reminder or charge is due by then."""
-        awaited = [s.due_at for s in self.model.live() if not s.is_held or self.model.is_usable(s)]
+        awaited = [
+            subscription.due_at
+            for subscription in self.model.live()
+            if not subscription.is_held or self.model.is_usable(subscription)
+        ]
         return bool(awaited) and self.start + day * DAY < min(awaited) - STEP - TOLERANCE
 
     def _step(self):
@@ -175,12 +199,16 @@ class Year:
             self.day += STEP.days
         self._move_clock()
         shop.wake("billing", "telegram-bot")
-        due = [s for s in self.model.live() if s.due_at < shop.now() + HOUR and not s.is_held]
-        for s, change in list(self.when_due):
-            if s in due and self.model.is_untroubled(s):
-                self.when_due.remove((s, change))
-                s.was_changed_during_charge = True
-                change(self, s)
+        due = [
+            subscription
+            for subscription in self.model.live()
+            if subscription.due_at < shop.now() + HOUR and not subscription.is_held
+        ]
+        for subscription, change in list(self.when_due):
+            if subscription in due and self.model.is_untroubled(subscription):
+                self.when_due.remove((subscription, change))
+                subscription.was_changed_during_charge = True
+                change(self, subscription)
         daemon, delay = self.rng.choice(("billing", "billing", "telegram-bot")), self.rng.uniform(0, 0.2)
         if self.rng.random() < 0.1 * len(due):
             wait(delay)
@@ -204,14 +232,14 @@ class Year:
         lost = []
         for change in (changes.cancel, changes.refund):
             for provider in PRICES:
-                while (s := self._choose(change, provider)) in [t for _, t in lost]:
+                while (subscription := self._choose(change, provider)) in [chosen for _, chosen in lost]:
                     self._judge(self.subscribe(provider, changes.LESSON))
-                lost.append((change, s))
-        self.log(f"a backup, after which these end: {', '.join(str(s) for _, s in lost)}")
+                lost.append((change, subscription))
+        self.log(f"a backup, after which these end: {', '.join(str(subscription) for _, subscription in lost)}")
         self.shop.back_up()
         ends = self._paid_ends()
-        for change, s in lost:
-            change(self, s)
+        for change, subscription in lost:
+            change(self, subscription)
         self._judge()
         for _ in range(3):
             self._step()
@@ -230,14 +258,18 @@ class Year:
         self._recover(self._paid_ends())
 
     def _paid_ends(self):
-        return [(s, s.paid_until, s.charged_at) for s in self.model.live() if not s.is_held and self.model.is_usable(s)]
+        return [
+            (subscription, subscription.paid_until, subscription.charged_at)
+            for subscription in self.model.live()
+            if not subscription.is_held and self.model.is_usable(subscription)
+        ]
 
     def _recover(self, ends):
         """`ends` are as billing knows them. It makes up for the time since their grace has run out."""
         start = self.shop.now() - GRACE
-        for s, end, charged_at in ends:
-            if s.is_live and end < start and s.anchor < start:
-                s.anchor, s.periods = start, int(s.charged_at != charged_at)
-        for s in self.model.live():
-            s.excused_until = self.shop.now()
+        for subscription, end, charged_at in ends:
+            if subscription.is_live and end < start and subscription.anchor < start:
+                subscription.anchor, subscription.periods = start, int(subscription.charged_at != charged_at)
+        for subscription in self.model.live():
+            subscription.excused_until = self.shop.now()
         self._judge()

@@ -72,13 +72,13 @@ class YearShop(RenewalShop):
         self._stars_charged_at = self.now()
         super().renew_at_telegram()
 
-    def hurry(self, what, probe, pace=10 * SECOND):
+    def hurry(self, expectation, probe, pace=10 * SECOND):
         """Like eventually(), while the clock runs fast enough to end leases and the pauses before retries."""
         for _ in range(120):
             with contextlib.suppress(Failed):
-                return eventually(1 / 3, what, probe)
+                return eventually(1 / 3, expectation, probe)
             self.skip(pace)
-        return eventually(1, what, probe)
+        return eventually(1, expectation, probe)
 
     def settle(self, limit=120):
         deadline, changed_at, last = time.monotonic() + limit, None, None
@@ -114,9 +114,9 @@ class YearShop(RenewalShop):
         self._products[product] = fields
         return product
 
-    def edit_product(self, s, **changed):
-        self._products[s.product] |= changed
-        self.add_product(s.title, s.product, **self._products[s.product])
+    def edit_product(self, subscription, **changed):
+        self._products[subscription.product] |= changed
+        self.add_product(subscription.title, subscription.product, **self._products[subscription.product])
 
     def submit(self, path, **fields):
         """Posts one of the seller's forms."""
@@ -130,11 +130,14 @@ class YearShop(RenewalShop):
         url = re.search(r'id="notifications"[^>]* value="([^"]+)"', self.visit(AUTHOR).get(path))[1]
         if provider == "stripe":
             fields = {"secret": f"sk_{key}", "webhook_secret": "whsec_sandbox"}
-            there = {"secret_key": ("sk_live_sandbox", "sk_live_second")[account], "rotated_key": fields["secret"]}
+            at_provider = {
+                "secret_key": ("sk_live_sandbox", "sk_live_second")[account],
+                "rotated_key": fields["secret"],
+            }
         else:
             fields = {"secret": key, "shop_id": str(100500 + account)}
-            there = {"secret_key": key, "shop": fields["shop_id"]}
-        self.world.control("PUT", f"/payments/{provider}", {**there, "webhook_url": url})
+            at_provider = {"secret_key": key, "shop": fields["shop_id"]}
+        self.world.control("PUT", f"/payments/{provider}", {**at_provider, "webhook_url": url})
         for _ in range(30):
             try:
                 return bool(self.visit(AUTHOR).send(path, path, **fields, **confirmation))
@@ -155,39 +158,39 @@ class YearShop(RenewalShop):
             self._browsers[key] = super().visit(email)
         return self._browsers[key]
 
-    def pay(self, who, order):
+    def pay(self, buyer, order):
         ready = "select from billing.payments where order_id = %s and state = 'open' and pay_url <> ''"
         self.hurry("the payment page is ready", lambda: self.world.sql(ready, order))
         self.skip(SECOND)  # billing asks about a payment once a second at most
         charges = "select count(*) from telegram.star_payments"
         before = self.world.sql(charges)
-        super().pay(who, order)
-        if who.provider == "stars":  # Telegram gives the bot ten seconds, so the clock must not jump
+        super().pay(buyer, order)
+        if buyer.provider == "stars":  # Telegram gives the bot ten seconds, so the clock must not jump
             eventually(60, "the bot has the payment", lambda: self.world.sql(charges) > before)
 
     def wait_until_paid(self, order):
         paid = "select from billing.orders where order_id = %s and state = 'paid'"
         self.hurry(f"order {order} is paid", lambda: self.world.sql(paid, order), pace=60 * SECOND)
 
-    def can_enter_channel(self, s):
+    def can_enter_channel(self, subscription):
         for link in channels.links_of(self, self.chat):
-            if not link["is_revoked"] and s.phone.id not in channels.pending_join_requests(self, self.chat):
-                channels.request_to_join(self, s.phone, link["invite_link"])
-        return s.phone.id in channels.members_of(self, self.chat)
+            if not link["is_revoked"] and subscription.phone.id not in channels.pending_join_requests(self, self.chat):
+                channels.request_to_join(self, subscription.phone, link["invite_link"])
+        return subscription.phone.id in channels.members_of(self, self.chat)
 
-    def can_watch(self, s, part):
+    def can_watch(self, subscription, part):
         """Asks Boomstream about the player that the buyer has open. If that fails, the buyer presses Watch."""
-        if self._plays(s.person.players.get(part)):
+        if self._plays(subscription.person.players.get(part)):
             return True
-        browser, path = self.visit(s.email), f"/lessons/{self.lessons[part][1]}"
+        browser, path = self.visit(subscription.email), f"/lessons/{self.lessons[part][1]}"
         with contextlib.suppress(Refused):
             if frame := re.search(r'<iframe[^>]* src="([^"]+)', browser.send(path, f"{path}/watch")):
                 opener = urllib.request.build_opener(urllib.request.HTTPCookieProcessor(browser.cookies))
                 with opener.open(urllib.parse.urljoin(browser.site, html.unescape(frame[1])), timeout=30) as player:
-                    s.person.players[part] = urllib.parse.urlsplit(player.url)
-                if self._plays(s.person.players[part]):
+                    subscription.person.players[part] = urllib.parse.urlsplit(player.url)
+                if self._plays(subscription.person.players[part]):
                     browser.get(f"{html.unescape(frame[1])}/watched", {"played": 1, "position": 1, "length": 150})
-        return self._plays(s.person.players.get(part))
+        return self._plays(subscription.person.players.get(part))
 
     def _plays(self, player):
         return bool(

@@ -434,7 +434,7 @@ void add_payment_data(nlohmann::json& data, const site::page_translator& tr, con
                                             std::string(base::name_of(view.payments.front().provider))))
     {
         if (can_pay)
-            data["first"].push_back(options.front());
+            data["main_payment_option"].push_back(options.front());
         options.erase(options.begin());
     }
     const bool has_left = stage == purchase_status::awaiting_payment &&
@@ -445,7 +445,7 @@ void add_payment_data(nlohmann::json& data, const site::page_translator& tr, con
     data["return_kind"] = view.return_kind == checkout_return::cancelled ? "cancelled"
                           : view.return_kind == checkout_return::back    ? "back"
                                                                          : "";
-    data["no_payment_method"] = can_pay && data["first"].empty();
+    data["no_payment_method"] = can_pay && data["main_payment_option"].empty();
     data["has_others"] = !options.empty();
     data["others"] = std::move(options);
 }

@@ -111,7 +111,8 @@ nlohmann::json payment_option_json(const site::page_translator& tr, const produc
     const auto path = checkout_path(view.product.product_id, checkout);
     const auto next = path + (provider_needs_email(option.provider) ? "&needs_email=1" : "");
     const auto price = format_price(tr, option.price);
-    nlohmann::json out{{"key", option.form_key()}, {"price", price}, {"is_free", option.price.parts == 0},
+    nlohmann::json out{{"payment_option_key", option.form_key()}, {"price", price},
+        {"is_free", option.price.parts == 0},
         {"free_button_label",
             tr.text(view.limit.is_free_seat || view.product.event_starts_at ? msg("Reserve a seat")
                                                                             : msg("Get it for free"))},
@@ -157,7 +158,8 @@ void add_payment_options(
         checkout.plan = has_plans ? std::optional(plan) : std::nullopt;
         auto option = payment_option_json(tr, view, offered, checkout);
         option["is_other_plan"] = subscribes && !regular;
-        data[&offered == &view.payment_options.front() ? "first" : "others"].push_back(std::move(option));
+        data[&offered == &view.payment_options.front() ? "main_payment_option" : "others"].push_back(
+            std::move(option));
     }
     data["can_buy"] = !view.payment_options.empty() && view.refusal != order_error::blocked;
     data["has_others"] = view.payment_options.size() > 1;

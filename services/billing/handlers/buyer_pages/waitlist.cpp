@@ -227,7 +227,7 @@ void add_waitlist_offer(
             {{"by", tr.format_event_time(order.expires_at)}});
     }
     if (order.total.parts == 0)
-        for (const auto* payment_key : {"first", "no_payment_method", "has_others"})
+        for (const auto* payment_key : {"main_payment_option", "no_payment_method", "has_others"})
             data.erase(payment_key);
 }
 

@@ -286,6 +286,7 @@ create or replace view v_library_items as
 -- What each product would add for the buyer, who may have access from any source. `new_videos` are those without
 -- access now. A product also adds something if it outlasts the present access, has goods that the buyer lacks, or has
 -- lessons that will need a purchase once they get a video. A purchase outlasts a student's own expiry, but not the course's.
+-- The contents name a module, a lesson or, if both are null, the whole course; `coalesce` tests the one that is set.
 create or replace function product_gains(buyer uuid, wanted uuid[])
 returns table (product_id uuid, videos int, new_videos int, has_new_goods boolean, adds_nothing boolean)
 language plpgsql stable security definer set search_path = billing, pg_temp as $$

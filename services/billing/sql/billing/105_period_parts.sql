@@ -32,6 +32,7 @@ create or replace function prospective_order(buyer uuid, product uuid) returns o
     from billing.product_unlock_mode(product) m $$;
 
 -- The part's lessons that have videos. `is_broken`: Boomstream has said of each video that it cannot be played.
+-- A part names a module, a lesson or, with neither, the whole course; `coalesce` tests the one that is set.
 create or replace function video_lessons(buyer uuid, part jsonb)
 returns table (course_id bigint, lesson_id bigint, is_broken boolean, is_locked boolean, has_manual_grant boolean)
 language sql stable as $$

@@ -1,5 +1,6 @@
 -- Orders and waitlist entries on a contact's page, for the staff who see the seller's Orders page. Free seats without a
 -- seller are left out.
+-- `offset 0` makes the planner look up each order in v_paid_orders instead of joining that whole view (decision 109).
 create or replace view v_contact_activity as
     select o.user_id, 'order' as kind, array(select course_id from v_seller_courses where seller_id = o.seller_id) as courses,
         true as for_authors, o.number, o.title || case when o.quantity > 1 then ' × ' || o.quantity else '' end as title,

@@ -74,6 +74,7 @@ constexpr db::statement select_owned_products{"billing.select_owned_products", R
 constexpr db::statement select_redundant_products{"billing.select_redundant_products",
     "select product_id from billing.v_redundant_products where user_id = $1"};
 
+// The contents name a module, a lesson or, if both are null, the whole course; `coalesce` tests the one that is set.
 constexpr db::statement select_product_gain{"billing.select_product_gain", R"(
     select *, (select count(distinct (d.course_id, d.lesson_id))::int from access.v_lesson_decision d
         join learning.v_structure s using (course_id, lesson_id)

@@ -75,7 +75,9 @@ constexpr db::statement select_offer{"billing.select_offer", R"(
     where product_id = $1)"};
 
 // A use counts as free if the order that holds it would be replaced by the new order (expire_older), or if the
-// buyer may take it over (end_stale_hold). `offset 0` keeps the planner from reading all orders of a popular code.
+// buyer may take it over (end_stale_hold). `offset 0` (decision 109) keeps the planner from reading all orders of a
+// popular code.
+// A code without a product_id applies to every product.
 constexpr db::statement select_usable_code{"billing.select_usable_code", R"(
     select c.code_id, coalesce(c.percent, 0) as percent, c.amount, c.currency,
       c.is_enabled and coalesce(c.until > now(), true) as is_active, coalesce(c.product_id = $1, true) as applies_to_product,

@@ -26,6 +26,7 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
+// The RabbitMQ queues. They are unrelated to the fresh and backfill work queues, which a mark's rank selects.
 constexpr auto passes_queue = "boomstream-grant.passes";
 constexpr auto changes_queue = "boomstream-grant.changes";
 constexpr std::size_t max_marks_per_batch = 200;
@@ -33,9 +34,10 @@ constexpr std::size_t max_marks_per_batch = 200;
 // Measured on 2 cores: batching raises the throughput from 750 to 970 unlocked videos a second.
 using dirty_passes = async::batcher<dirty_pass>;
 
-// Passes come in bursts: those that arrive during one commit are batched into the next.
+// A student passed a lesson, or sent it for review. Unless that is old news (`backfill`), they get the first rank of
+// the fresh work queue. Passes come in bursts: those that arrive during one commit are batched into the next.
 template <class E>
-struct on_lesson_finished
+struct on_passed_or_in_review
 {
     std::shared_ptr<dirty_passes> passes;
 
@@ -69,7 +71,7 @@ struct on_enrollment
     }
 };
 
-// In the backfill queue: an import links thousands, and what they passed earlier is backfill anyway.
+// Uses the backfill work queue: an import links thousands of accounts, and their earlier passes are backfill anyway.
 struct on_account_linked
 {
     std::shared_ptr<dirty_students> students;
@@ -85,7 +87,7 @@ struct on_account_linked
     }
 };
 
-// A change to one account. The student waits for it, so it uses the fresh queue.
+// A change to one account. The student waits for it, so it uses the fresh work queue.
 template <class E>
 struct on_account_changed
 {
@@ -167,11 +169,11 @@ void subscribe(
     };
     const auto passed = std::make_shared<dirty_passes>(ex, max_marks_per_batch, write_passes);
     const auto students = std::make_shared<dirty_students>(ex, max_marks_per_batch, write_students);
-    subscriptions.on<events::lesson_passed>(
-        passes_queue, "boomstream_grant.on_lesson_passed", on_lesson_finished<events::lesson_passed>{passed});
+    subscriptions.on<events::lesson_passed>(passes_queue, "boomstream_grant.on_lesson_passed",
+        on_passed_or_in_review<events::lesson_passed>{passed});
     subscriptions.on<events::lesson_sent_for_review>(passes_queue,
         "boomstream_grant.on_lesson_sent_for_review",
-        on_lesson_finished<events::lesson_sent_for_review>{passed});
+        on_passed_or_in_review<events::lesson_sent_for_review>{passed});
     subscriptions.on<events::student_enrolled>(changes_queue, "boomstream_grant.on_student_enrolled",
         on_enrollment<events::student_enrolled>{students});
     subscriptions.on<events::student_left>(

@@ -75,7 +75,7 @@ async::task<void> delete_test_buyers(call_sequence& calls, const test_buyers& bu
 // Stores the outcome. Returns the failure that ended the attempt, if any.
 async::task<std::optional<call_error>> run_email_probe(worker_context& context, email_probe probe)
 {
-    // In the fresh queue, because students' videos wait for the result.
+    // With the fresh priority, because students' videos wait for the result.
     call_sequence calls(context, probe.course_id, call_priority::fresh, probe.api_key,
         probe.subscription_code, [&](db::transaction& tx) {
             return renew_email_probe_claim(tx, probe, context.settings.claim_duration());

@@ -1,5 +1,5 @@
 // Fetches the status, length and poster of attached videos: two calls for up to twenty videos, and one for each new
-// poster or absent video. All calls use the backfill queue, so calls that unlock a video go first.
+// poster or absent video. All calls have the backfill priority, so calls that unlock a video go first.
 #pragma once
 
 #include "coursegate/async/thread_pool.hpp"

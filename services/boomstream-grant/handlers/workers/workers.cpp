@@ -14,6 +14,7 @@ constexpr std::size_t max_results_per_transaction = 200;
 
 } // namespace
 
+// The fresh queue's loop is called "high priority" in logs and metrics.
 workers::workers(worker_context& context, async::loops& loops, std::function<void()> on_unknown_outcome)
     : context_(context), on_unknown_outcome_(std::move(on_unknown_outcome)),
       fresh_{call_priority::fresh, loops.add("high priority", [this] { return poll_queue(fresh_); })},
@@ -85,17 +86,24 @@ async::task<bool> workers::run_round(work_queue& queue)
         throw;
     }
     const int started = static_cast<int>(round.claimed.calls.size());
-    const bool more_calls = round.claimed.has_more;
+    const bool has_calls_left = round.claimed.has_more;
     for (const auto& claimed : round.claimed.calls)
         queue.scheduler.record_call(claimed.course_id);
     start_calls(std::move(round.claimed.calls));
     context_.budget.return_unused(queue.priority, permit.calls - started);
-    if (queue.priority == call_priority::fresh) // backfill yields its permits while fresh calls wait
-        context_.budget.set_urgent_waiting(more_calls);
-    queue.retry_in = more_calls ? permit.retry_in : std::chrono::microseconds{0};
-    if (round.has_locked_students || (more_calls && permit.calls > 0 && started == 0))
+    // The budget calls the fresh queue "urgent": while its calls wait, the backfill queue gets no permits.
+    if (queue.priority == call_priority::fresh)
+        context_.budget.set_urgent_waiting(has_calls_left);
+
+    const bool is_making_progress = has_calls_left && started > 0;
+    const bool is_blocked_despite_permits = has_calls_left && started == 0 && permit.calls > 0;
+    if (round.has_locked_students || is_blocked_despite_permits)
         queue.retry_in = lock_retry_delay;
-    co_return round.more_students || (more_calls && started > 0);
+    else if (has_calls_left)
+        queue.retry_in = permit.retry_in;
+    else
+        queue.retry_in = std::chrono::microseconds{0};
+    co_return round.more_students || is_making_progress;
 }
 
 } // namespace coursegate::boomstream_grant

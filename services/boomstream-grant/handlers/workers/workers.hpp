@@ -1,8 +1,8 @@
 // The workers reconcile dirty students, call Boomstream, store its responses, and repeat calls of unknown outcome.
 //
-// One loop per priority takes dirty students and due calls. Calls run concurrently with the loops; responses that
-// arrive together are stored in one transaction. Everything runs on the daemon's executor, except transactions, which
-// run on the database's threads.
+// Each work queue, fresh and backfill, has a loop that takes its dirty students and due calls. Calls run concurrently
+// with the loops; responses that arrive together are stored in one transaction. Everything runs on the daemon's
+// executor, except transactions, which run on the database's threads.
 #pragma once
 
 #include "coursegate/async/background_loop.hpp"
@@ -18,7 +18,7 @@ namespace coursegate::boomstream_grant {
 class workers
 {
 public:
-    // Adds a loop for each priority to `loops`. `on_unknown_outcome` is called when such an outcome has been stored.
+    // Adds a loop for each queue to `loops`. `on_unknown_outcome` is called when such an outcome has been stored.
     workers(worker_context& context, async::loops& loops, std::function<void()> on_unknown_outcome);
 
     // Call it when calls have become due without a commit that wakes their queue.
@@ -27,7 +27,7 @@ public:
     async::task<void> retry_unknown_outcome_calls();
 
 private:
-    struct work_queue // one priority
+    struct work_queue
     {
         call_priority priority;
         async::loop& loop;

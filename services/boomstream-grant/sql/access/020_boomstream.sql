@@ -104,8 +104,8 @@ create or replace view v_buyer_hashes as
     where state = 'live';
 
 -- Due calls that may turn out to be bulk work (storage/calls/bulk_calls.hpp). A pass is new if its grant was queued
--- within ten minutes of it; a rule change or a merge creates grants for old passes. OFFSET keeps the planner from
--- hashing all grants instead of looking up one student's.
+-- within ten minutes of it; a rule change or a merge creates grants for old passes. `offset 0` (decision 109) keeps the
+-- planner from hashing all grants instead of looking up one student's.
 create or replace view undeferred_calls as
     select buyer_id, course_id, due_at,
       exists (

@@ -18,6 +18,8 @@ create or replace view v_recent_confirmations as
 --     replaced one while its call is in flight.
 --   is_queued: that call has never failed, and its course's calls are being confirmed.
 --   is_refused: no call is made until a person asks for it.
+-- `offset 0` keeps the test for recent confirmations one lookup for each course (decision 109).
+-- A call `is_untried` if it has never failed, and is within its request's deadline or, without one, is scheduled.
 create or replace view v_undelivered_videos as
     select g.course_id, g.lesson_id, g.user_id, g.subscription_code, g.video as boom_media,
       case

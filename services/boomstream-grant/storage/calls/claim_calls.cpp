@@ -23,8 +23,8 @@ using db::get_optional;
 
 namespace {
 
-// `activations` is null unless devices are to be added, and 0 if their number is unknown. OFFSET keeps the planner from
-// hashing all live buyers instead of looking one up.
+// `activations` is null unless devices are to be added, and 0 if their number is unknown. `offset 0` (decision 109)
+// keeps the planner from hashing all live buyers instead of looking one up.
 constexpr db::statement select_call_parameters{"access.select_call_parameters", R"(
     select b.buyer_id, b.hash_ciphertext, b.ends_at,
       u.email,

@@ -14,6 +14,7 @@ namespace {
 // Deletions and updates are always allowed. A buyer is added only if it has not expired, and in a paused course only if
 // its lesson stays unlocked (kept_scopes). So a pause takes effect at once, before any plan has dropped the other
 // buyers.
+// `offset 0` keeps the planner from hashing all kept scopes instead of looking one up (decision 109).
 constexpr auto course_allows_call = R"(
     (
       b.state in ('closing', 'live')

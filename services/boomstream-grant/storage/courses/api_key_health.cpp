@@ -115,6 +115,7 @@ constexpr db::statement claim_due_probes{"access.claim_due_probes", R"(
 
 // A lesson's start date can queue more grants than Boomstream accepts in minutes. So `oldest` ignores such grants (no
 // pass, purchase or request behind them) if their course has had one confirmed in the last minute.
+// `offset 0` keeps the test for a confirmed grant one lookup for each course (decision 109).
 constexpr db::statement count_unfinished{"access.count_unfinished", R"(
     select count(*) filter (where priority = 'fresh') as fresh,
       count(*) filter (where priority = 'backfill') as backfill,

@@ -62,7 +62,7 @@ std::string hmac_of_code(const base::keyring& keys, const base::secret& code)
     return keys.hmac("buyer_hash", code.expose());
 }
 
-const std::string& project_codes::project_of(std::int64_t course_id)
+const std::string& access_code_chooser::project_of(std::int64_t course_id)
 {
     const auto [it, is_new] = projects_.try_emplace(course_id);
     const auto course = std::find_if(
@@ -75,8 +75,8 @@ const std::string& project_codes::project_of(std::int64_t course_id)
     return it->second;
 }
 
-project_code project_codes::choose_code(std::vector<known_code>& known_codes, const base::uuid& buyer_id,
-    std::int64_t course_id, int boom_code_version, const std::string& sharing_key)
+encrypted_code access_code_chooser::choose_code(std::vector<known_code>& known_codes,
+    const base::uuid& buyer_id, std::int64_t course_id, int boom_code_version, const std::string& sharing_key)
 {
     base::secret chosen_code;
     for (const auto& existing : known_codes) {
@@ -96,7 +96,7 @@ project_code project_codes::choose_code(std::vector<known_code>& known_codes, co
     }
     if (chosen_code.empty())
         chosen_code = unused_code(tx_, keys_);
-    project_code out{encrypt_access_code(keys_, buyer_id, chosen_code), hmac_of_code(keys_, chosen_code),
+    encrypted_code out{encrypt_access_code(keys_, buyer_id, chosen_code), hmac_of_code(keys_, chosen_code),
         key_digest_of(*std::ranges::find(courses_, course_id, &course_row::course_id))};
     known_codes.push_back({buyer_id, course_id, boom_code_version, out.ciphertext, sharing_key});
     return out;

@@ -34,7 +34,7 @@ struct known_code
 // Buyers of one student and project share a code if this key is equal. It is empty for every group subscription.
 std::string code_sharing_key(const std::string& subscription, const std::string& scope);
 
-struct project_code
+struct encrypted_code
 {
     std::string ciphertext; // encrypted for the buyer
     std::string hmac;       // identifies the code without revealing it
@@ -47,17 +47,18 @@ base::secret unused_code(db::transaction& tx, const base::keyring& keys);
 // Identifies a code; equal for all buyers with that code.
 std::string hmac_of_code(const base::keyring& keys, const base::secret& code);
 
-class project_codes
+class access_code_chooser
 {
 public:
     // The arguments must outlive the object.
-    project_codes(db::transaction& tx, const base::keyring& keys, const std::vector<course_row>& courses)
+    access_code_chooser(
+        db::transaction& tx, const base::keyring& keys, const std::vector<course_row>& courses)
         : tx_(tx), keys_(keys), courses_(courses)
     {}
 
     // Chooses a new buyer's code: the student's existing code in the course's project, or a new code. `known_codes`
     // holds the student's codes; the chosen code is appended.
-    project_code choose_code(std::vector<known_code>& known_codes, const base::uuid& buyer_id,
+    encrypted_code choose_code(std::vector<known_code>& known_codes, const base::uuid& buyer_id,
         std::int64_t course_id, int boom_code_version, const std::string& sharing_key);
 
 private:

@@ -90,7 +90,7 @@ buyer_writer::buyer_writer()
       inserts{insert_buyers}
 {}
 
-void buyer_writer::add(loaded_student& student, const buyer_changes& changes, project_codes& codes)
+void buyer_writer::add(loaded_student& student, const buyer_changes& changes, access_code_chooser& codes)
 {
     for (const auto& buyer_id : changes.dropped)
         updates.add(drop_buyers, {{"buyer_id", buyer_id}});

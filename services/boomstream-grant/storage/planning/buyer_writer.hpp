@@ -14,7 +14,7 @@ public:
 
     // Queues the writes for one student. New buyers get their access codes from `codes`, and these are appended to
     // `student.codes`.
-    void add(loaded_student& student, const buyer_changes& changes, project_codes& codes);
+    void add(loaded_student& student, const buyer_changes& changes, access_code_chooser& codes);
 
     db::bulk_write updates, inserts;
     std::set<call_priority> queues_with_calls;

@@ -46,7 +46,7 @@ constexpr db::statement insert_unlocks{"access.insert_unlocks", R"(
     select user_id, course_id, lesson_id, basis, stepik_user_id, request_id, nullif(entitled_by, ''), unlocked_at, is_sent
     from jsonb_populate_recordset(null::unlocks, $1))"};
 
-constexpr db::statement upsert_decisions{"access.upsert_decisions", R"(
+constexpr db::statement upsert_verdicts{"access.upsert_verdicts", R"(
     insert into lesson_decisions (user_id, course_id, lesson_id, open, reason, detail, is_undeliverable)
     select user_id, course_id, lesson_id, open, reason, detail, is_undeliverable
     from jsonb_populate_recordset(null::lesson_decisions, $1)
@@ -79,7 +79,7 @@ struct plan_writes
 {
     db::bulk_write updates{
         delete_grants, withdraw_unlocks, mark_unlocks_sent, update_requests, update_students};
-    db::bulk_write inserts{save_grants, insert_unlocks, upsert_decisions};
+    db::bulk_write inserts{save_grants, insert_unlocks, upsert_verdicts};
 };
 
 void add_unlock_changes(plan_writes& writes, const base::uuid& user_id, const unlock_changes& unlocks)
@@ -105,7 +105,7 @@ void add_plan(plan_writes& writes, const loaded_student& student, const plan& ch
         writes.inserts.add(save_grants, db::record_of(row));
     add_unlock_changes(writes, account.user_id, changes.unlocks);
     for (const auto& [lesson, verdict] : changes.verdicts)
-        writes.inserts.add(upsert_decisions,
+        writes.inserts.add(upsert_verdicts,
             db::record_of(verdict, {{"user_id", account.user_id}, {"course_id", lesson.course_id},
                                        {"lesson_id", lesson.lesson_id}}));
     for (const auto& response : changes.responses)
@@ -121,7 +121,7 @@ void add_plan(plan_writes& writes, const loaded_student& student, const plan& ch
 std::set<call_priority> write_plans(db::transaction& tx, const base::keyring& keys, student_batch& batch,
     const std::map<base::uuid, plan>& plans)
 {
-    project_codes codes(tx, keys, batch.courses);
+    access_code_chooser codes(tx, keys, batch.courses);
     buyer_writer buyers;
     plan_writes writes;
     std::vector<grant_event> events;

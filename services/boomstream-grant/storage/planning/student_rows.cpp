@@ -120,7 +120,7 @@ constexpr db::statement select_buyers{"access.select_buyers", R"(
       and (state <> 'gone' or hash_hmac is not null)
     order by state = 'gone')"};
 
-constexpr db::statement select_decisions{"access.select_decisions", R"(
+constexpr db::statement select_verdicts{"access.select_verdicts", R"(
     select user_id, course_id, lesson_id, open, reason, detail, is_undeliverable
     from lesson_decisions
     where user_id = any (array(table named_students)))"};
@@ -268,7 +268,7 @@ std::set<std::int64_t> concerned_courses(const student_batch& batch)
 std::vector<db::query> student_queries()
 {
     return {{lock_named_students, {}}, {select_history, {}}, {select_progress, {}}, {select_entitlements, {}},
-        {select_grants, {}}, {select_buyers, {}}, {select_decisions, {}}, {select_pending_requests, {}},
+        {select_grants, {}}, {select_buyers, {}}, {select_verdicts, {}}, {select_pending_requests, {}},
         {select_restrictions, {}}, {select_courses, {}}};
 }
 

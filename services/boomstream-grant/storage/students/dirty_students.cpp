@@ -32,8 +32,8 @@ std::string mark_dirty_sql(std::string_view students)
         students);
 }
 
-// OFFSET keeps the look-up from becoming a scan of all accounts, and the SELECTs around the lists let PostgreSQL keep
-// its plan.
+// `offset 0` (decision 109) keeps the look-up from becoming a scan of all accounts, and the SELECTs around the lists
+// let PostgreSQL keep its plan.
 const std::string insert_dirty_by_stepik_id_sql = mark_dirty_sql(R"(
         select u.user_id, t.rank
         from unnest((select $1::bigint[]), (select $2::text[])) as t (stepik_user_id, rank),

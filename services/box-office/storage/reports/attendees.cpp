@@ -64,7 +64,8 @@ constexpr db::statement select_attendees{"tickets.select_attendees", R"(
     order by $7 is not null and (p.number::text = $2) is not true, p.number, p.user_id)",
     db::keep_custom_plan};
 
-// `offset 0` keeps PostgreSQL from inlining the subquery, so the costly arrived_at is computed once for both counts.
+// `offset 0` (decision 109) keeps PostgreSQL from inlining the subquery, so the costly arrived_at is computed once for
+// both counts.
 constexpr db::statement count_attendance{"tickets.count_attendance", R"(
     select count(*)::int as tickets, count(*) filter (where arrived_at is null)::int as absent,
       count(*) filter (where arrived_at is null and is_free)::int as total_free_no_shows

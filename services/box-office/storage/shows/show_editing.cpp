@@ -56,7 +56,7 @@ constexpr db::statement delete_unsold_ticket_types{"tickets.delete_unsold_ticket
     "delete from tickets.ticket_types where show_id = $1 and not is_enabled and not is_pass"};
 
 // Paid units and those that an unpaid order holds: of one ticket type, or with a null $2 of all ticket types that take
-// the show's seats.
+// the show's seats. A null $2 makes the comparison null, so `coalesce` falls back to its second condition.
 constexpr db::statement select_taken_seats{"tickets.select_taken_seats", R"(
     select coalesce(sum(o.quantity - o.returned), 0)::bigint as n
     from tickets.ticket_types k join billing.v_goods_sales o on o.item_id = k.ticket_type_id
@@ -114,6 +114,7 @@ show store_show(db::transaction& tx, const show& before, const show& desired)
     return after;
 }
 
+// A `jpeg` of nullopt keeps the poster, and an empty one removes it. Only a different image gets a new id.
 std::optional<base::uuid> poster_id_after_change(
     db::transaction& tx, const show& before, const std::optional<std::string>& jpeg)
 {
@@ -122,6 +123,77 @@ std::optional<base::uuid> poster_id_after_change(
     if (!jpeg || !tx.exec(select_same_poster, before.show_id, db::bytea_param(*jpeg)).empty())
         return before.poster_id;
     return base::new_uuid();
+}
+
+seat_counter make_seat_counter(db::transaction& tx, const base::uuid& show_id)
+{
+    return [&tx, show_id](const std::optional<base::uuid>& ticket_type_id) {
+        return db::get<std::int64_t>(tx.exec(select_taken_seats, show_id, ticket_type_id)[0], "n");
+    };
+}
+
+// What is stored, and what save_show() is about to store.
+struct show_edit
+{
+    bool is_new;
+    const show& before; // an empty draft if the show is new
+    const std::vector<ticket_type>& types_before;
+    const show_input& desired;
+    const std::vector<ticket_type>& types_after;
+};
+
+// The audit JSON has every field that an author can edit except the link, so comparing it detects any other change.
+bool changes_nothing(const show_edit& edit)
+{
+    const auto& details = edit.desired.details;
+    return !edit.is_new && details.join_url == edit.before.join_url &&
+           show_audit_json(edit.before, edit.types_before) == show_audit_json(details, edit.types_after);
+}
+
+// The checks that can be made before anything is written.
+void validate_edit(const site::visitor& viewer, const show_edit& edit, const seat_counter& taken_seats)
+{
+    const auto& before = edit.before;
+    const auto& details = edit.desired.details;
+    if (edit.desired.version && *edit.desired.version != before.version)
+        throw show_outdated_error();
+    if (!edit.is_new)
+        validate_show_update(before, details);
+    if (!before.is_draft() && !site::rights_of(viewer, site::right::free_access).can_edit(details.course_id))
+        reject_giveaway_prices(edit.desired, edit.types_before, edit.types_after);
+    if (details.is_over(base::now()) && (requires_notification(before, details) || before.is_draft()))
+        throw show_in_past_error();
+    reject_sold_ticket_downgrade(taken_seats, before, edit.desired, edit.types_before, edit.types_after);
+}
+
+// Extending the free admission to a published show requires the `free_access` permission.
+void authorize_free_admission(db::transaction& tx, const site::visitor& viewer, const show_edit& edit)
+{
+    if (edit.before.is_draft())
+        return;
+    const auto& details = edit.desired.details;
+    const bool has_channel = !tx.exec(select_included_channel, details.show_id).empty();
+    if (const auto field = field_extending_free_admission(
+            edit.before, details, edit.types_before, edit.types_after, has_channel))
+        site::require_free_access(viewer, details.course_id, *field);
+}
+
+void store_ticket_types(
+    db::transaction& tx, const show& details, const std::vector<ticket_type>& ticket_types)
+{
+    for (const auto& type : ticket_types)
+        tx.exec(upsert_ticket_type, type.ticket_type_id, details.show_id, details.course_id, type.number,
+            type.title, type.currency, type.amount, type.capacity, type.is_enabled, type.admits_to,
+            type.recording_days);
+}
+
+void store_poster(db::transaction& tx, const show& before, const show_input& desired)
+{
+    const auto& details = desired.details;
+    if (!details.poster_id)
+        tx.exec(delete_poster, details.show_id);
+    else if (details.poster_id != before.poster_id)
+        tx.exec(upsert_poster, details.show_id, db::bytea_param(*desired.poster));
 }
 
 constexpr db::statement select_sold_before_transfer{"tickets.select_sold_before_transfer",
@@ -147,40 +219,27 @@ show save_show(db::transaction& tx, const site::visitor& viewer, const site::act
     normalize_ticket_types(desired);
     if (is_new)
         validate_new_show(tx, details);
-    const seat_counter taken_seats = [&](const std::optional<base::uuid>& ticket_type_id) {
-        return db::get<std::int64_t>(tx.exec(select_taken_seats, details.show_id, ticket_type_id)[0], "n");
-    };
+    const auto taken_seats = make_seat_counter(tx, details.show_id);
     const auto types_before = list_ticket_types(tx, details.show_id);
     const auto ticket_types = merge_ticket_types(taken_seats, desired, types_before);
     details.sequence = before.sequence;
     details.poster_id = poster_id_after_change(tx, before, desired.poster);
-    const auto audit_before = is_new ? nlohmann::json() : show_audit_json(before, types_before);
-    if (audit_before == show_audit_json(details, ticket_types) && details.join_url == before.join_url)
+    const show_edit edit{.is_new = is_new,
+        .before = before,
+        .types_before = types_before,
+        .desired = desired,
+        .types_after = ticket_types};
+
+    if (changes_nothing(edit))
         return before;
-    if (desired.version && *desired.version != before.version)
-        throw show_outdated_error();
-    if (!is_new)
-        validate_show_update(before, details);
-    if (!before.is_draft() && !site::rights_of(viewer, site::right::free_access).can_edit(details.course_id))
-        reject_giveaway_prices(desired, types_before, ticket_types);
-    if (details.is_over(base::now()) && (requires_notification(before, details) || before.is_draft()))
-        throw show_in_past_error();
-    reject_sold_ticket_downgrade(taken_seats, before, desired, types_before, ticket_types);
+    validate_edit(viewer, edit, taken_seats);
 
     const auto after = store_show(tx, before, details);
     // Checked after the write: a past show grants access to its channel again once it is moved to the future.
-    if (!before.is_draft()) {
-        const bool has_channel = !tx.exec(select_included_channel, details.show_id).empty();
-        if (const auto field =
-                field_extending_free_admission(before, details, types_before, ticket_types, has_channel))
-            site::require_free_access(viewer, details.course_id, *field);
-    }
+    authorize_free_admission(tx, viewer, edit);
     if (after.starts_at > before.starts_at)
         tx.exec(delete_scans_before_opening, details.show_id);
-    for (const auto& type : ticket_types)
-        tx.exec(upsert_ticket_type, type.ticket_type_id, details.show_id, details.course_id, type.number,
-            type.title, type.currency, type.amount, type.capacity, type.is_enabled, type.admits_to,
-            type.recording_days);
+    store_ticket_types(tx, details, ticket_types);
     // The ticket types say which tickets take the show's seats, so this check comes after them.
     validate_capacity(taken_seats, /*ticket_type_id=*/std::nullopt,
         details.is_online == before.is_online ? before.capacity : std::nullopt, details.capacity, "capacity");
@@ -188,10 +247,8 @@ show save_show(db::transaction& tx, const site::visitor& viewer, const site::act
         ensure_pass_ticket_type(tx, after, viewer.language);
         tx.exec(delete_unsold_ticket_types, details.show_id); // billing has never seen these ticket types
     }
-    if (!details.poster_id)
-        tx.exec(delete_poster, details.show_id);
-    else if (details.poster_id != before.poster_id)
-        tx.exec(upsert_poster, details.show_id, db::bytea_param(*desired.poster));
+    store_poster(tx, before, desired);
+    const auto audit_before = is_new ? nlohmann::json() : show_audit_json(before, types_before);
     site::write_audit(tx, "box-office", by, is_new ? "show.create" : "show.change",
         show_audit_target(details), audit_before, show_audit_json(after, ticket_types));
     return after;

@@ -1,6 +1,7 @@
 -- What fulfilment adds to web-gateway's contacts (docs/reference/extension-points.md).
 
 -- Billing lists the buyers. Sending homework accepts a package that was a gift.
+-- `offset 0` makes the planner look up each gift's tasks instead of joining all tasks (decision 109).
 create or replace view v_contacts as
     select o.user_id, p.course_id from billing.v_goods_sales o join packages p on p.package_id = o.item_id
     where o.is_complimentary and exists (select from tasks t where t.user_id = o.user_id and t.order_id = o.order_id offset 0);

@@ -87,6 +87,7 @@ $$;
 
 -- The price is the lowest of the ticket types that have seats left, or of all ticket types once the show is sold out.
 -- Types may share the show's seats, so their sum is only an upper bound.
+-- `offset 0` makes the planner look up each ticket type instead of joining the whole storefront (decision 109).
 create or replace function ticket_facts(show uuid, show_capacity integer) returns jsonb language plpgsql stable
 set plan_cache_mode = force_generic_plan as $$
 begin

@@ -2,6 +2,7 @@
 -- (courses/progress.hpp), so they include the time before this module was enabled. Read these views by user_id.
 
 -- `by_video`: for students who are not enrolled on Stepik.
+-- `offset 0` keeps the planner from hashing all videos instead of looking up one lesson's (decision 109).
 create or replace view counted_lessons as
     select course_id, module_id, module_title, lesson_id, by_video
     from learning.v_structure s, (values (false), (true)) modes (by_video)

@@ -14,8 +14,9 @@ constexpr std::size_t submit_batch_size = 25;
 constexpr db::statement select_any_open_attempt{"rewards.select_any_open_attempt", R"(
     select from rewards.exam_attempts where submitted_at is null limit 1)"};
 
-// Returns no row while web-gateway is down, so that no heartbeat is written and the outage continues. If the gateway's
-// connections are never visible here (not is_gateway_reachable), it counts as up.
+// Returns no row while web-gateway is down, so that no heartbeat is written and the outage continues. If
+// gateway_is_connected() was false even when the last attempt began (not is_gateway_reachable), that function cannot
+// detect the gateway, which then counts as up.
 constexpr db::statement lock_exam_clock{"rewards.lock_exam_clock", R"(
     select from rewards.exam_clock where not is_gateway_reachable or rewards.gateway_is_connected() for update)"};
 
@@ -35,8 +36,11 @@ constexpr db::statement lock_overdue_attempts{"rewards.lock_overdue_attempts", R
     where s.submitted_at is null and t.submitted_at is null and not t.is_open
     limit $1 for no key update of s skip locked)"};
 
-constexpr db::statement update_gateway_visibility{"rewards.update_gateway_visibility", R"(
-    update rewards.exam_clock set is_gateway_reachable = not is_gateway_reachable where is_gateway_reachable <> rewards.gateway_is_connected())"};
+// Stores the value of gateway_is_connected() in is_gateway_reachable. It flips the flag only if the two differ, so the
+// row is usually neither written nor locked.
+constexpr db::statement update_gateway_reachability{"rewards.update_gateway_reachability", R"(
+    update rewards.exam_clock set is_gateway_reachable = not is_gateway_reachable
+    where is_gateway_reachable <> rewards.gateway_is_connected())"};
 
 void write_exam_heartbeat(db::transaction& tx)
 {
@@ -66,9 +70,9 @@ async::task<void> tick_exam_clock(db::pool& db)
     }
 }
 
-void record_gateway_visibility(db::transaction& tx)
+void record_gateway_reachability(db::transaction& tx)
 {
-    tx.exec(update_gateway_visibility);
+    tx.exec(update_gateway_reachability);
 }
 
 } // namespace coursegate::rewards

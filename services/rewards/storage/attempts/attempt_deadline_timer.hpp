@@ -19,6 +19,6 @@ async::task<void> tick_exam_clock(db::pool& db);
 
 // Call when an attempt starts, because web-gateway is up then. If its connections don't show in the database even then
 // (behind a pooler), their absence must not stop the clock.
-void record_gateway_visibility(db::transaction& tx);
+void record_gateway_reachability(db::transaction& tx);
 
 } // namespace coursegate::rewards

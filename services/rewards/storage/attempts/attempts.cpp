@@ -213,7 +213,7 @@ base::uuid start_attempt(db::transaction& tx, const base::uuid& user_id, const e
     for (const auto& q :
         pick_random_questions(list_questions(tx, exam.exam_id), limit, base::random_bytes(32)))
         drawn.push_back(question_to_json(q));
-    record_gateway_visibility(tx);
+    record_gateway_reachability(tx);
     if (student.is_staff)
         tx.exec(delete_preview_attempts, exam.exam_id, user_id);
     const auto id = base::new_uuid();

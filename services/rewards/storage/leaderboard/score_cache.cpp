@@ -23,6 +23,7 @@ constexpr db::statement update_outdated{"leaderboards.update_outdated",
 
 // Finds students whose cached row is missing or outdated, or who no longer take part (no row in `e`). A full join is
 // always hashed or merged: statistics from a time when the cache was empty can't make it quadratic.
+// `offset 0` keeps the planner from computing the array twice, for the condition and for the result (decision 109).
 constexpr db::statement select_stale_scores{"leaderboards.select_stale_scores", R"(
     select r.course_id, stale.students from rewards.ranked_courses r, lateral (select array(
         select stepik_user_id

@@ -22,6 +22,7 @@ constexpr db::statement select_shop_prices{"stage.select_shop_prices", R"(
     select product_id, currency, amount from billing.v_prices join billing.v_seller_courses using (seller_id)
     where course_id = $1)"};
 
+// Selects the code $2 or, if $2 is null, all usable codes of the course's seller.
 constexpr db::statement select_usable_codes{"stage.select_usable_codes", R"(
     select code_id, code, coalesce(percent, 0) as percent, amount, currency, product_id
     from billing.v_promo_codes join billing.v_seller_courses using (seller_id)

@@ -346,19 +346,17 @@ sender::send_result sender::retry_or_fail(
     const bool is_outage = ++state.consecutive_failures >= outage_failure_threshold;
     if (is_outage)
         pause_until_reachable(state);
-    const bool is_final_attempt = is_delivery_unknown
-                                      ? !outgoing.resend_if_unconfirmed || outgoing.may_have_arrived
-                                      : !is_outage && outgoing.attempt_count + 1 >= settings_.max_attempts;
-    send_result out{make_outcome(outgoing,
-        !is_final_attempt     ? message_state::waiting
-        : is_delivery_unknown ? message_state::unconfirmed
-                              : message_state::refused,
-        std::move(reason))};
+    const bool may_risk_duplicate = outgoing.resend_if_unconfirmed && !outgoing.may_have_arrived;
+    const bool has_attempts_left = is_outage || outgoing.attempt_count + 1 < settings_.max_attempts;
+    const bool will_retry = is_delivery_unknown ? may_risk_duplicate : has_attempts_left;
+    const auto final_state = is_delivery_unknown ? message_state::unconfirmed : message_state::refused;
+    send_result out{
+        make_outcome(outgoing, will_retry ? message_state::waiting : final_state, std::move(reason))};
     out.outcome.counts_as_attempt = !is_outage;
     out.outcome.is_delivery_unknown = is_delivery_unknown;
     // Exponential backoff, from half a second to 32 seconds.
     const milliseconds pause(500 * (1 << std::min(outgoing.attempt_count, 6)));
-    if (!is_final_attempt)
+    if (will_retry)
         out.side_effect = [bot = state.bot, chat = outgoing.chat_id, pause](
                               db::transaction& tx) { pause_chat(tx, bot, chat, pause); };
     return out;

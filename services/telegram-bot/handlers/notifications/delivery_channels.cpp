@@ -51,7 +51,8 @@ void enqueue_notification(db::transaction& tx, const subscriber& recipient, new_
     new_message outgoing;
     outgoing.bot = notification.bot;
     outgoing.chat_id = recipient.telegram_id; // a private chat's id is the person's id
-    outgoing.priority = notification.is_bulk ? message_priority::broadcast : message_priority::notification;
+    outgoing.priority =
+        notification.has_broadcast_priority ? message_priority::broadcast : message_priority::notification;
     extra_messages.insert(extra_messages.begin(), std::move(by_telegram));
     for (std::size_t i = 0; i < extra_messages.size(); ++i) {
         // Only the first message has the notification's own key, so it determines the notification's outcome.
@@ -61,7 +62,8 @@ void enqueue_notification(db::transaction& tx, const subscriber& recipient, new_
         enqueue_messages(tx, {outgoing});
         if (notification.until)
             set_message_expiry(tx, outgoing, *notification.until);
-        if (const auto quiet = notification.is_urgent ? std::nullopt : quiet_hours_of(recipient)) {
+        if (const auto quiet = notification.overrides_preferences ? std::nullopt : quiet_hours_of(recipient))
+        {
             const auto next = next_quiet_time(*quiet, recipient.now);
             set_quiet_period(tx, outgoing, next.from, next.until);
         }

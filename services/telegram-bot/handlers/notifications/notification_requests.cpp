@@ -151,7 +151,7 @@ void queue_requested_notification(db::transaction& tx, const bot_context& ctx, c
     new_notification notification;
     notification.id = base::new_uuid();
     notification.bot = channel.bot;
-    notification.is_urgent = overrides_channel_settings(request.event);
+    notification.overrides_preferences = overrides_channel_settings(request.event);
     notification.until = request.event.until;
     if (request.event.order_id)
         add_order_actions(tx, ctx, tr, request.event, by_telegram, by_mail);

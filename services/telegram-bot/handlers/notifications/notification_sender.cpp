@@ -39,7 +39,7 @@ struct on_grant_issued
         unlock.lesson_id = event.lesson_id;
         unlock.is_backfill = event.priority == events::call_priority::backfill;
         unlock.confirmed_at = event.confirmed_at;
-        unlock.is_bulk = !event.seen_at && event.cause != events::grant_cause::manual;
+        unlock.may_be_cohort_wide = !event.seen_at && event.cause != events::grant_cause::manual;
         co_await ctx.db.transact([&](db::transaction& tx) {
             if (!is_unlocked_by_purchase(tx, event))
                 record_unlock(tx, unlock);
@@ -96,11 +96,17 @@ struct notification_sender::impl
     async::task<microseconds> notify_due_students()
     {
         std::optional<microseconds> next_due_in;
-        std::optional<base::uuid> user_id;
+        std::optional<base::uuid>
+            claimed_user_id; // outlives the transaction, to postpone the student if it fails
         std::string error;
-        auto notify_one = [this, &next_due_in, &user_id](db::transaction& tx) {
-            const bool notified = notify_next_student(tx, ctx, has_mail, user_id).has_value();
-            next_due_in = notified ? microseconds(0) : time_until_next_subscriber(tx);
+        auto notify_one = [this, &next_due_in, &claimed_user_id](db::transaction& tx) {
+            claimed_user_id.reset(); // the transaction may be retried
+            const auto recipient = claim_due_subscriber(tx);
+            if (recipient) {
+                claimed_user_id = recipient->user_id;
+                notify_student(tx, ctx, *recipient, has_mail);
+            }
+            next_due_in = recipient ? microseconds(0) : time_until_next_subscriber(tx);
         };
         try {
             co_await ctx.db.transact(notify_one);
@@ -109,7 +115,7 @@ struct notification_sender::impl
             throw;
         }
         catch (const std::exception& failure) {
-            if (!user_id)
+            if (!claimed_user_id)
                 throw;
             error = failure.what();
         }
@@ -117,9 +123,9 @@ struct notification_sender::impl
             co_return std::min<microseconds>(
                 next_due_in.value_or(db::fallback_interval), db::fallback_interval);
         log::error("could not notify student of unlocked lessons",
-            {{"user_id", base::to_string(*user_id)}, {"error", error}});
-        co_await ctx.db.transact([&user_id](db::transaction& tx) {
-            schedule_subscriber(tx, *user_id, {.due_at = base::now() + failure_retry_delay});
+            {{"user_id", base::to_string(*claimed_user_id)}, {"error", error}});
+        co_await ctx.db.transact([&claimed_user_id](db::transaction& tx) {
+            schedule_subscriber(tx, *claimed_user_id, {.due_at = base::now() + failure_retry_delay});
         });
         co_return microseconds(0);
     }

@@ -1,7 +1,10 @@
-// Notifications about unlocked videos: sent once, soon, and batched, by Telegram or by email.
+// Sends notifications by Telegram or by email: about unlocked videos, completed courses, expiring access and sign-in
+// links, and those that other daemons request. A repeated event creates no second notification, but a message whose
+// delivery is unknown may be sent again.
 //
+// An unlocked video takes this path, on which each arrow is one transaction:
 // grant_issued → telegram.unlocked_lessons (here) → telegram.notifications (unlocked_lessons.hpp) → the send queue, or
-// an email (email_hooks.hpp) → notification_sent. Each arrow is one transaction.
+// an email (email_hooks.hpp) → notification_sent.
 #pragma once
 
 #include "handlers/conversation/update_context.hpp"

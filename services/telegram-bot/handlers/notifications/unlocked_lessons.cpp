@@ -104,13 +104,14 @@ course_snapshots snapshot_courses(const courses::student_snapshot& snapshot)
             entry.is_unlocking = lesson.state == courses::display_state::unlocking;
             entry.is_unlocked_by_date = is_unlocked_by_date(lesson.trail);
             entry.position = course.lessons.size();
+            auto path = "/lessons/" + std::to_string(id);
+            if (containing_course_count > 1) // the link must name the course
+                path += "?course=" + std::to_string(student_course.course.id);
             entry.video = {.course_id = student_course.course.id,
                 .lesson_id = id,
                 .title = lesson.trail.lesson.name(),
-                .path = "/lessons/" + std::to_string(id),
+                .path = std::move(path),
                 .course_title = course.title};
-            if (containing_course_count > 1) // the link must name the course
-                entry.video.path += "?course=" + std::to_string(student_course.course.id);
             course.lessons.emplace(id, std::move(entry));
         });
         course.next_video = chooser.current_video();
@@ -198,7 +199,8 @@ void queue_unlock_notification(db::transaction& tx, const bot_context& ctx, cons
     notification.id = base::new_uuid();
     notification.bot = channel.bot;
     notification.unlocks = unlocks;
-    notification.is_bulk = std::ranges::all_of(unlocks, [&](const lesson_unlock& unlock) {
+    // A date unlocks a lesson for a whole cohort at once, and those messages must not delay the others.
+    notification.has_broadcast_priority = std::ranges::all_of(unlocks, [&](const lesson_unlock& unlock) {
         return courses_by_id.at(unlock.course_id).lessons.at(unlock.lesson_id).is_unlocked_by_date;
     });
     auto by_telegram = unlock_message(ctx, tr, summary);
@@ -208,12 +210,14 @@ void queue_unlock_notification(db::transaction& tx, const bot_context& ctx, cons
     enqueue_notification(tx, recipient, notification, std::move(by_telegram), std::move(by_mail));
 }
 
+using unlocks_by_channel = std::map<delivery_channel, std::vector<lesson_unlock>>;
+
 constexpr std::chrono::minutes email_delay{3};
 
 // Drops the unlocks whose video the student has already opened, and delays the email while the student is on the site
 // and may still open the others. Returns whether any unlock was delayed.
 bool filter_email_unlocks(db::transaction& tx, const subscriber& recipient,
-    const course_snapshots& courses_by_id, std::map<delivery_channel, std::vector<lesson_unlock>>& by_channel)
+    const course_snapshots& courses_by_id, unlocks_by_channel& by_channel)
 {
     const auto by_email = by_channel.find(delivery_channel::email());
     if (by_email == by_channel.end())
@@ -232,78 +236,111 @@ bool filter_email_unlocks(db::transaction& tx, const subscriber& recipient,
     return delayed_count > 0;
 }
 
-} // namespace
-
-std::optional<base::uuid> notify_next_student(
-    db::transaction& tx, const bot_context& ctx, bool has_mail, std::optional<base::uuid>& claimed_user_id)
+// Returns the student's waiting unlocks, or drops them all if the account is gone or has muted the topic.
+std::vector<lesson_unlock> load_wanted_unlocks(db::transaction& tx, const subscriber& recipient)
 {
-    claimed_user_id.reset();
-    const auto recipient = claim_due_subscriber(tx);
-    if (!recipient)
-        return std::nullopt;
-    claimed_user_id = recipient->user_id;
-    auto waiting = list_waiting_unlocks(tx, recipient->user_id);
-    if (!recipient->has_account || recipient->has_muted(events::topics::lessons))
-        for (const auto& unlock : std::exchange(waiting, {}))
-            drop_unlock(tx, recipient->user_id, unlock,
-                recipient->has_account ? "topic is turned off" : "account not found");
-    const auto quiet = quiet_hours_of(*recipient);
-    const auto quiet_ends_at = quiet ? quiet_until(*quiet, recipient->now) : std::nullopt;
-    // The same claim also covers the notifications that other daemons have requested for this person.
-    const bool has_deferred_requests =
-        send_requested_notifications(tx, ctx, *recipient, has_mail, quiet_ends_at.has_value());
-    if (waiting.empty() && !has_deferred_requests) {
-        schedule_subscriber(tx, recipient->user_id, {.due_at = std::nullopt});
-        return claimed_user_id;
-    }
-    if (quiet_ends_at) {
-        const bool is_urgent = std::any_of(
-            waiting.begin(), waiting.end(), [](const lesson_unlock& unlock) { return !unlock.is_backfill; });
-        schedule_subscriber(tx, recipient->user_id, {.due_at = quiet_ends_at, .is_urgent = is_urgent});
-        return claimed_user_id;
-    }
+    auto waiting = list_waiting_unlocks(tx, recipient.user_id);
+    if (recipient.has_account && !recipient.has_muted(events::topics::lessons))
+        return waiting;
+    for (const auto& unlock : waiting)
+        drop_unlock(tx, recipient.user_id, unlock,
+            recipient.has_account ? "topic is turned off" : "account not found");
+    return {};
+}
 
-    // The lessons may have changed since their events, so the plan is made from their current state.
-    const auto courses_by_id = snapshot_courses(courses::read_student_snapshot(tx, recipient->user_id));
+// Plans from the lessons' current state, which may have changed since their events. Drops the unlocks that will never
+// be announced.
+notification_plan plan_unlocks(db::transaction& tx, const subscriber& recipient,
+    std::vector<lesson_unlock> waiting, const course_snapshots& courses_by_id)
+{
     std::erase_if(waiting, [&](const lesson_unlock& unlock) {
         const auto course = courses_by_id.find(unlock.course_id);
         const bool is_suppressed =
             course != courses_by_id.end() && !course->second.suppression_reason.empty();
         if (is_suppressed)
-            drop_unlock(tx, recipient->user_id, unlock, std::string(course->second.suppression_reason));
+            drop_unlock(tx, recipient.user_id, unlock, std::string(course->second.suppression_reason));
         return is_suppressed;
     });
     for (auto& unlock : waiting)
         refresh_unlock_status(unlock, courses_by_id);
-    auto plan = plan_notifications(waiting, recipient->notified_at, recipient->now);
+    auto plan = plan_notifications(waiting, recipient.notified_at, recipient.now);
     for (const auto& [unlock, reason] : plan.drops)
-        drop_unlock(tx, recipient->user_id, unlock, reason);
+        drop_unlock(tx, recipient.user_id, unlock, reason);
+    return plan;
+}
 
-    // Different bots may serve the student's courses. Each channel gets one notification.
-    std::map<delivery_channel, std::vector<lesson_unlock>> by_channel;
-    if (!plan.to_notify.empty()) {
-        const channel_selector selector(tx, ctx, *recipient, has_mail);
-        for (const auto& unlock : plan.to_notify)
-            if (const auto channel = selector.channel_for(unlock.course_id, unlock.has_telegram_failed))
-                by_channel[*channel].push_back(unlock);
-            else
-                drop_unlock(tx, recipient->user_id, unlock, "student is unreachable");
+// Different bots may serve the student's courses. Drops the unlocks for which no channel reaches the student.
+unlocks_by_channel group_by_channel(db::transaction& tx, const bot_context& ctx, const subscriber& recipient,
+    bool has_mail, const std::vector<lesson_unlock>& unlocks)
+{
+    unlocks_by_channel by_channel;
+    if (unlocks.empty())
+        return by_channel;
+    const channel_selector selector(tx, ctx, recipient, has_mail);
+    for (const auto& unlock : unlocks) {
+        if (const auto channel = selector.channel_for(unlock.course_id, unlock.has_telegram_failed))
+            by_channel[*channel].push_back(unlock);
+        else
+            drop_unlock(tx, recipient.user_id, unlock, "student is unreachable");
     }
-    if (filter_email_unlocks(tx, *recipient, courses_by_id, by_channel))
-        plan.next_check =
-            std::min(plan.next_check.value_or(base::time_point::max()), recipient->now + email_delay);
+    return by_channel;
+}
+
+// Queues one notification for each channel, and schedules the student's next check.
+void announce_unlocks(db::transaction& tx, const bot_context& ctx, const subscriber& recipient, bool has_mail,
+    const notification_plan& plan, const course_snapshots& courses_by_id)
+{
+    auto by_channel = group_by_channel(tx, ctx, recipient, has_mail, plan.to_notify);
+    auto next_check = plan.next_check;
+    const bool is_email_delayed = filter_email_unlocks(tx, recipient, courses_by_id, by_channel);
+    if (is_email_delayed)
+        next_check = std::min(next_check.value_or(base::time_point::max()), recipient.now + email_delay);
     for (const auto& [channel, unlocks] : by_channel)
-        queue_unlock_notification(tx, ctx, *recipient, channel, unlocks, courses_by_id);
-    schedule_subscriber(tx, recipient->user_id,
-        {.due_at = plan.next_check, .is_urgent = plan.is_urgent, .was_notified = !by_channel.empty()});
-    // Congratulate a student whose announced lesson has completed the course. This must follow schedule_subscriber(),
-    // which would otherwise overwrite the due time that the request sets.
-    for (const auto& unlock : plan.to_notify)
-        if (const auto& course = courses_by_id.at(unlock.course_id);
-            !unlock.is_backfill && course.completing_lesson_id == unlock.lesson_id)
+        queue_unlock_notification(tx, ctx, recipient, channel, unlocks, courses_by_id);
+    schedule_subscriber(tx, recipient.user_id,
+        {.due_at = next_check,
+            .is_claimed_first = plan.has_fresh_unlock_left,
+            .was_notified = !by_channel.empty()});
+}
+
+// Requests a congratulation for each course that one of these lessons has completed.
+void request_completion_notifications(db::transaction& tx, const subscriber& recipient,
+    const std::vector<lesson_unlock>& unlocks, const course_snapshots& courses_by_id)
+{
+    for (const auto& unlock : unlocks) {
+        const auto& course = courses_by_id.at(unlock.course_id);
+        if (!unlock.is_backfill && course.completing_lesson_id == unlock.lesson_id)
             save_notification_request(
-                tx, completion_notification(recipient->user_id, unlock.course_id, course.title));
-    return claimed_user_id;
+                tx, completion_notification(recipient.user_id, unlock.course_id, course.title));
+    }
+}
+
+} // namespace
+
+void notify_student(db::transaction& tx, const bot_context& ctx, const subscriber& recipient, bool has_mail)
+{
+    auto waiting = load_wanted_unlocks(tx, recipient);
+    const auto quiet = quiet_hours_of(recipient);
+    const auto quiet_ends_at = quiet ? quiet_until(*quiet, recipient.now) : std::nullopt;
+    // The same claim also covers the notifications that other daemons have requested for this person.
+    const bool has_deferred_requests =
+        send_requested_notifications(tx, ctx, recipient, has_mail, quiet_ends_at.has_value());
+    if (waiting.empty() && !has_deferred_requests) {
+        schedule_subscriber(tx, recipient.user_id, {.due_at = std::nullopt});
+        return;
+    }
+    if (quiet_ends_at) {
+        const bool has_fresh_unlock = !std::ranges::all_of(waiting, &lesson_unlock::is_backfill);
+        schedule_subscriber(
+            tx, recipient.user_id, {.due_at = quiet_ends_at, .is_claimed_first = has_fresh_unlock});
+        return;
+    }
+
+    const auto courses_by_id = snapshot_courses(courses::read_student_snapshot(tx, recipient.user_id));
+    const auto plan = plan_unlocks(tx, recipient, std::move(waiting), courses_by_id);
+    announce_unlocks(tx, ctx, recipient, has_mail, plan, courses_by_id);
+    // This comes last, because announce_unlocks() would overwrite the due time that a request sets.
+    request_completion_notifications(tx, recipient, plan.to_notify, courses_by_id);
 }
 
 void notify_if_course_completed(db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id)

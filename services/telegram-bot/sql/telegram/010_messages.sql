@@ -42,7 +42,7 @@ begin
         where m.user_id = person);
 end $$;
 
--- rights_of with the person's teams. OFFSET keeps the planner from calling teams_of twice.
+-- rights_of with the person's teams. `offset 0` (decision 109) keeps the planner from calling teams_of twice.
 create or replace function rights_with_teams(person uuid)
 returns table (roles text[], authors_of bigint[], is_locked boolean, teams text[])
 language sql stable as $$

@@ -25,7 +25,8 @@ language sql stable as $$
     progress as not materialized (select * from learning.v_lesson_state where course_id = course
         and stepik_user_id = (select e.stepik_user_id from accounts.v_user_enrollments e
             where e.user_id = person and e.course_id = course))
-    -- The first case is cheap, and it is that of every stuck student. OFFSET keeps it a lookup of the begun lessons.
+    -- The first case is cheap, and it is that of every stuck student. `offset 0` (decision 109) keeps it a lookup of
+    -- the begun lessons.
     select lesson_id, (select coalesce(nullif(t.lesson_title, ''), t.lesson_id::text) from lessons t
         where t.lesson_id = ahead.lesson_id)
     from (select coalesce(

@@ -17,6 +17,8 @@ async::task<void> check_disk_space(db::pool& db)
     for (const auto& disk : faults::find_low_disks()) {
         const auto& folder = disk.first;
         co_await db.transact([&](db::transaction& tx) {
+            // This lease excludes nobody. It records the problem `disk_low` (sql/catalog/010_courses.sql), which ends
+            // by itself when the checks stop renewing it.
             db::acquire_lease(tx, "low-disk" + folder, folder, 2 * disk_check_interval);
         });
     }

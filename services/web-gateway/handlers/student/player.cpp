@@ -149,7 +149,7 @@ async::task<requested_playback> request_playback(gateway& app, http::request& re
         if (part != nullptr) {
             link.boom_media = courses::playing_video(trail, *part);
             add_play_link(tx, by, link, id_hash);
-            if (code_awaits_call(tx, viewer.user_id, link.boom_media))
+            if (is_code_activation_pending(tx, viewer.user_id, link.boom_media))
                 prioritize_lesson(tx, by, viewer.user_id, link.course_id, link.lesson_id);
         }
         if (part != nullptr && chosen_secret) {

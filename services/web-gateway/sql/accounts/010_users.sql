@@ -131,6 +131,7 @@ create or replace view v_closed_accounts as
 
 -- A block belongs to the mailbox, so it holds for every account whose email arrives there. One exception: an author can
 -- sign in to an account that they made with anybody's address, and must not block a rival for the address's owner.
+-- `offset 0` keeps the planner from hashing the audit log instead of looking up one account (decision 109).
 create or replace view v_blocked_senders as
     select u.id as user_id, r.sender
     from blocked_senders r join users blocker on blocker.id = r.user_id join users u using (delivery_mailbox_id)

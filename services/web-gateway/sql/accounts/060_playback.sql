@@ -13,6 +13,7 @@ create or replace view v_playback_positions as
 create or replace view v_merged_plays as select user_id, course_id, lesson_id, plays_of_kept_account, plays_of_merged_account from lesson_views;
 
 -- Sign-ins, which have no course, and played videos. stepik-sync reads such students often for a while. Select by `at`.
+-- `offset 0` makes the planner look up each visit's account instead of joining all accounts (decision 109).
 create or replace view v_visits as
     select u.stepik_user_id, v.course_id, v.at
     from (select user_id, null::bigint as course_id, created_at as at from sessions

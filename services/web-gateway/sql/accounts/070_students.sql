@@ -60,7 +60,8 @@ language sql stable as $$
             and e.course_id = any (courses) and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids)))
         or exists (select from accounts.v_contacts c where c.user_id = u.id and c.course_id = any (courses))
         or exists (select from accounts.lesson_views w where w.user_id = u.id and w.course_id = any (courses))
-        -- Without OFFSET, one account that is not enrolled would make PostgreSQL hash all unlocks of the courses.
+        -- Without `offset 0` (decision 109), one account that is not enrolled would make PostgreSQL hash all unlocks of
+        -- the courses.
         or exists (select from accounts.v_unlocks k where k.user_id = u.id and k.course_id = any (courses)
             and k.entitled_by is null and k.request_id is null offset 0)
         -- Without IS TRUE, a null would not short-circuit, and the function's run time would reveal a hidden account.

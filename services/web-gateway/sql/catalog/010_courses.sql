@@ -16,6 +16,7 @@ create or replace view course_probes as
 
 -- The connection tests that are to run. A video that is added to the test's subscriptions can be played only with a
 -- code, so a test that `awaits_videos` is due once the course has two videos that are in a subscription anyway.
+-- A test that has a `due_at` goes by that time alone.
 create or replace view due_probes as
     select course_id from probes p join courses c using (course_id)
     where coalesce(due_at <= now(), awaits_videos and not exists (select from accounts.v_boomstream_pause)

@@ -3,6 +3,7 @@
 
 -- The Stepik enrollments of each account, including past ones. A Stepik ID that an author entered counts in that
 -- author's courses only. In a course for buyers, an enrollment gives access only if it is older than that rule.
+-- Without such a rule `r.since` is null, and `coalesce` lets every enrollment count.
 create or replace view accounts.v_user_enrollments as
     select e.course_id, u.id as user_id, e.stepik_user_id, e.is_teacher, e.left_at, e.last_viewed, t.since, t.until,
         coalesce(t.until > now(), true) and (e.is_teacher or coalesce(t.since < r.since, r.since is null)) as has_access
@@ -31,6 +32,7 @@ create or replace view accounts.v_counted_enrollments as
 --   has_accepted: the person has paid, or has asked for access or watched a video since proving the account. An author
 --     can give a course to any address, so an entitlement alone lifts no limit on messages. False for enrollments.
 -- PostgreSQL pushes no join condition into this union: filter it by constants, or in a subquery that runs for each row.
+-- `offset 0` keeps each `exists` a lookup of one person instead of a hash of all (decision 109).
 create or replace view accounts.v_course_students as
     select course_id, user_id, stepik_user_id, true as is_enrolled, is_teacher, since, until, last_viewed, has_access,
         false as has_accepted

@@ -43,6 +43,7 @@ create or replace view opened_lessons as
 
 -- The students who have passed all lessons of a course but one. Each of them has passed one of the last two lessons, so
 -- nobody else's passes are counted. The remaining lesson can be solved now: student_waits alone would be a minute late.
+-- `offset 0` keeps the costly count out of the subquery, so that it runs once for each student (decision 109).
 create or replace function accounts.finishing_students(course bigint) returns table (stepik_user_id bigint) language sql stable as $$
     with lessons as materialized (
         select * from learning.v_structure where course_id = course and not is_removed and gradable_steps > 0)

@@ -3,6 +3,7 @@
 -- A row for each student and video. `boom_media` is null if the lesson has no video. `likely_kind` is the problem that would
 -- explain the row, if we can think of one. Only these rows are read, but there may be many: readers use the stored
 -- waiting_counts.
+-- `offset 0` keeps a subquery a lookup for each row instead of a join with the whole view (decision 109).
 create or replace view missing_videos as
     -- The student's code does not play the video yet.
     select v.course_id, v.lesson_id, v.user_id, m.boom_media, v.since, true as has_grant, v.is_queued, v.error,

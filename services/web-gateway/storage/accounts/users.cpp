@@ -49,6 +49,7 @@ constexpr db::statement select_user_for_change{"accounts.select_user_for_change"
 
 // The caller's own account counts as visible. If nobody has the address, the oldest account's visibility is checked
 // instead, so that a missing account takes as long as a hidden one.
+// `offset 0` keeps each subquery a lookup of one account (decision 109).
 constexpr db::statement select_user_by_email{"accounts.select_user_by_email", R"(
     with checked as materialized (
       select id, $1 or exists (select from accounts.students_in_scope(false, $2, $3) s where s.id = c.id offset 0)

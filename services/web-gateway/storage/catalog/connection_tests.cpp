@@ -26,6 +26,8 @@ constexpr db::statement upsert_probe_request{"catalog.upsert_probe_request", R"(
     on conflict (course_id) do update set due_at = greatest(now(), p.finished_at + interval '30 seconds'), learner_email = $2
     where p.due_at is null)"};
 
+// Claims a test whose `due_at` has come or, if it has none, that awaits videos. The condition repeats that of
+// due_probes, so that it is checked again on the locked row.
 constexpr db::statement update_probe_claimed{"catalog.update_probe_claimed", R"(
     update catalog.probes set due_at = now() + $1::int * interval '1 second'
     where course_id = (select course_id from catalog.probes where course_id in (select course_id from catalog.due_probes)

@@ -48,6 +48,7 @@ constexpr db::statement select_key_owners{"catalog.select_key_owners",
     "select stepik_keys_owner_id, boomstream_key_owner_id from catalog.courses where course_id = $1"};
 
 // Keys that an admin has entered are taken to be those of the course's first author.
+// A null $2 means all courses of the person $1.
 constexpr db::statement update_released_courses{"catalog.update_released_courses", R"(
     update catalog.courses c set former_author_id = $1 from accounts.user_roles r
     where r.user_id = $1 and r.course_id = c.course_id and coalesce(c.course_id = $2::bigint, true) and c.source <> 'environment'
@@ -57,6 +58,7 @@ constexpr db::statement update_released_courses{"catalog.update_released_courses
           where o.course_id = c.course_id and (o.user_id = owner_id or o.given_at < r.given_at)))
     returning c.course_id)"};
 
+// A null $2 means all courses of the person $1.
 constexpr db::statement cancel_unfinished_changes{"catalog.cancel_unfinished_changes", R"(
     with own as (select course_id from accounts.user_roles where user_id = $1 and coalesce(course_id = $2::bigint, true)),
       offers as (delete from catalog.transfers where author_id = $1 and course_id in (table own))

@@ -29,6 +29,7 @@ constexpr db::statement select_passes_per_day{"accounts.select_passes_per_day", 
     where recorded_at >= ($2::timestamptz[])[1] and course_id = any ($1::bigint[]) group by ordinal)"};
 
 // Looks at a few hundred grants of each course, so the cost does not grow with the school.
+// `offset 0` makes the planner look up each grant's account instead of joining all accounts (decision 109).
 constexpr db::statement select_recent_unlocks{"access.select_recent_unlocks", R"(
     select g.grant_id, g.user_id, g.at, coalesce(u.email, '') as email,
       coalesce((select nullif(lesson_title, '') from learning.v_structure s

@@ -17,6 +17,7 @@ namespace {
 // The newest first. With $11: these grants alone, the last changed first. "u.id is not null" makes a
 // search an inner join, which starts from the people if few match, and from the newest grants if many do.
 // An author finds the recipient of a gift only by email, not by name, until the gift is accepted.
+// `offset 0` keeps the planner from hashing all videos instead of looking up one lesson's (decision 109).
 constexpr db::statement select_live_grants{"access.select_live_grants", R"(
     select g.*, coalesce(u.email, '') as email,
       coalesce(c.title, '') as course_title, coalesce(s.lesson_title, '') as lesson_title,

@@ -15,6 +15,7 @@ constexpr db::statement select_offline_daemons{"accounts.select_offline_daemons"
 constexpr db::statement select_working_processes{"accounts.select_working_processes",
     "select distinct process from accounts.v_heartbeats where is_current"};
 
+// `offset 0` keeps the planner from hashing all Telegram users instead of looking one up (decision 109).
 constexpr db::statement select_reachable_operator{"accounts.select_reachable_operator", R"(
     select from accounts.v_staff_permissions r join accounts.v_notification_settings n using (user_id)
     where r.course_id is null and r.can_repair @> '{owner}'

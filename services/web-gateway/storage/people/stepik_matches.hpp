@@ -16,8 +16,10 @@ enum class stepik_match_outcome
 {
     linked,
     linked_to_other_user,
-    unclear,   // another account's email contains this one: Stepik may have found that person
-    obsolete,  // the account is already linked, or was changed or deleted since its email was read
+    unclear, // another account's email contains this one: Stepik may have found that person
+    // The account is already linked, belongs to staff, was unlinked from this Stepik ID before, or was changed or
+    // deleted since its email was read.
+    obsolete,
     unwritten, // learning.v_email_lookups has no such match: an event alone links nobody
 };
 BOOST_DESCRIBE_ENUM(stepik_match_outcome, linked, linked_to_other_user, unclear, obsolete, unwritten)

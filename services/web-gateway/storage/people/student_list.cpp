@@ -18,6 +18,7 @@ BOOST_DESCRIBE_STRUCT(stuck_student, (),
 namespace {
 
 // accounts.at_risk_students is at most a minute old. c: the course in which the student is stuck, or else was seen last.
+// `offset 0` keeps the planner from hashing all students at risk instead of looking one up (decision 109).
 constexpr db::statement select_people{"accounts.select_people", R"(
     select u.id, u.email, u.name, u.stepik_user_id, c.course_id, c.last_viewed, p.passed, p.lessons,
       n.stepik_user_id is null as counts_videos, s.lesson_title, s.steps_passed, s.steps_total,

@@ -26,7 +26,8 @@ constexpr db::statement select_search_terms{"accounts.select_search_terms", R"(
 // are the same: $1 to $5 are the columns above, and $6 allows typos.
 
 // Two letters match thousands of people. So the branches go from the best matches to the worst, and the limit ends
-// them early, instead of sorting all. OFFSET keeps that order, and keeps the test of the scope a lookup.
+// them early, instead of sorting all. `offset 0` (decision 109) keeps that order, and keeps the test of the scope a
+// lookup.
 constexpr db::statement select_contacts{"accounts.select_contacts", R"(
     with identified as materialized (select id from accounts.users
       where id = any ($10::uuid[]) or id = any ((select accounts.find_by_stepik_id($11, $7, $8, $9))::uuid[])

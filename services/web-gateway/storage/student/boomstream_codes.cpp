@@ -8,22 +8,25 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// A buyer for the single video takes precedence over the group's buyer, whose boom_media is null. An element of $4 is
-// empty if the grant plays only through the group. That excludes the single video's buyer, which then belongs to
-// another course whose access may have ended.
+// The view uses Boomstream's words: a "hash" is an access code, a "buyer" holds one, and boom_media is a video's id.
+//
+// A part matches the buyer of its own video, or the buyer of the whole group, whose video is null. If both exist, the
+// video's own buyer wins. An element of $4 is empty if the grant plays only through the group. That excludes the
+// video's own buyer, which then belongs to another course whose access may have ended.
 constexpr db::statement select_boomstream_codes{"access.select_boomstream_codes", R"(
-    select distinct on (p.part) p.part, h.buyer_id, h.hash_ciphertext
-    from unnest($2::bigint[], $3::text[], $4::text[]) as p(part, subscription_code, boom_media)
-    join access.v_buyer_hashes h on h.user_id = $1 and h.subscription_code = p.subscription_code
-      and coalesce(h.boom_media = p.boom_media, true)
-    order by p.part, h.boom_media nulls last)"};
+    select distinct on (p.part) p.part, code.buyer_id, code.hash_ciphertext as encrypted_code
+    from unnest($2::bigint[], $3::text[], $4::text[]) as p(part, subscription_code, video)
+    join access.v_buyer_hashes code on code.user_id = $1 and code.subscription_code = p.subscription_code
+      and (code.boom_media is null or code.boom_media = p.video)
+    order by p.part, code.boom_media nulls last)"};
 
+// A buyer's scope is the video that its code plays, or '*' for every video of a group.
 constexpr db::statement select_has_waiting_buyer{"access.select_has_waiting_buyer",
     "select from access.v_waiting_buyers where user_id = $1 and scope in ('*', $2) limit 1"};
 
 } // namespace
 
-bool code_awaits_call(db::transaction& tx, const base::uuid& user_id, const std::string& video)
+bool is_code_activation_pending(db::transaction& tx, const base::uuid& user_id, const std::string& video)
 {
     return !tx.exec(select_has_waiting_buyer, user_id, video).empty();
 }
@@ -47,8 +50,8 @@ std::map<int, base::secret> load_boomstream_codes(db::transaction& tx, const bas
     for (const auto& row : tx.exec(select_boomstream_codes, user_id, parts, subscriptions, videos)) {
         const auto buyer = db::get<base::uuid>(row, "buyer_id");
         const auto row_key = base::to_string(buyer);
-        auto code = keys.decrypt(
-            {"access.buyers", "hash_ciphertext", row_key}, db::get_bytes(row, "hash_ciphertext"));
+        auto code =
+            keys.decrypt({"access.buyers", "hash_ciphertext", row_key}, db::get_bytes(row, "encrypted_code"));
         if (code.has_value())
             out.emplace(db::get<int>(row, "part"), std::move(*code));
         else

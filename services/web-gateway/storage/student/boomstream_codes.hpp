@@ -17,7 +17,8 @@ namespace coursegate::web_gateway {
 std::map<int, base::secret> load_boomstream_codes(db::transaction& tx, const base::keyring& keys,
     const base::uuid& user_id, const courses::access_trail& trail);
 
-// Whether Boomstream would refuse the student's code, because a call such as an extension is still queued.
-bool code_awaits_call(db::transaction& tx, const base::uuid& user_id, const std::string& video);
+// Whether Boomstream would still refuse the student's code for `video`, because boomstream-grant's call to add or to
+// extend that code has not succeeded yet.
+bool is_code_activation_pending(db::transaction& tx, const base::uuid& user_id, const std::string& video);
 
 } // namespace coursegate::web_gateway

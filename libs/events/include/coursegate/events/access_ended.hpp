@@ -16,10 +16,10 @@ struct access_ended
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.id("course_id", course_id);
-        members.time("access_until", access_until);
+        fields.id("course_id", course_id);
+        fields.time("access_until", access_until);
     }
 };
 

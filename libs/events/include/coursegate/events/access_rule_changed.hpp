@@ -19,11 +19,11 @@ struct access_rule_changed
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.id("course_id", course_id);
-        members.one_of("scope", scope);
-        members.id("scope_id", scope_id);
+        fields.id("course_id", course_id);
+        fields.one_of("scope", scope);
+        fields.id("scope_id", scope_id);
     }
 };
 

@@ -17,11 +17,11 @@ struct account_linked
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("user_id", user_id);
-        members.id("stepik_user_id", stepik_user_id);
-        members.uuid("merged_into", merged_into);
+        fields.uuid("user_id", user_id);
+        fields.id("stepik_user_id", stepik_user_id);
+        fields.uuid("merged_into", merged_into);
     }
 };
 

@@ -23,16 +23,16 @@ struct audit_completed
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("request_id", request_id);
-        members.id("course_id", course_id);
-        members.flag("dry_run", dry_run);
-        members.count("missing", missing);
-        members.count("extra", extra);
-        members.count("wrong_expiry_count", wrong_expiry_count);
-        members.count("repaired", repaired);
-        members.time("finished_at", finished_at);
+        fields.uuid("request_id", request_id);
+        fields.id("course_id", course_id);
+        fields.flag("dry_run", dry_run);
+        fields.count("missing", missing);
+        fields.count("extra", extra);
+        fields.count("wrong_expiry_count", wrong_expiry_count);
+        fields.count("repaired", repaired);
+        fields.time("finished_at", finished_at);
     }
 };
 

@@ -26,20 +26,20 @@ struct audit_entry_created
     base::time_point done_at{};
 
     std::string subject() const { return target; }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.text("actor", actor);
-        members.text("on_behalf_of", on_behalf_of);
-        members.text("action", action);
-        members.text("target", target);
-        members.json("before", before);
-        members.json("after", after);
-        members.text("reason", reason);
-        members.text("request_id", request_id);
-        members.text("address", address);
-        members.uuid("api_key_id", api_key_id);
-        members.text("via_daemon", via_daemon);
-        members.time("done_at", done_at);
+        fields.text("actor", actor);
+        fields.text("on_behalf_of", on_behalf_of);
+        fields.text("action", action);
+        fields.text("target", target);
+        fields.json("before", before);
+        fields.json("after", after);
+        fields.text("reason", reason);
+        fields.text("request_id", request_id);
+        fields.text("address", address);
+        fields.uuid("api_key_id", api_key_id);
+        fields.text("via_daemon", via_daemon);
+        fields.time("done_at", done_at);
     }
 };
 

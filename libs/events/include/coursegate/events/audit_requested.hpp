@@ -19,13 +19,13 @@ struct audit_requested
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("request_id", request_id);
-        members.id("course_id", course_id);
-        members.flag("dry_run", dry_run);
-        members.count("max_repairs", max_repairs);
-        members.text("actor", actor);
+        fields.uuid("request_id", request_id);
+        fields.id("course_id", course_id);
+        fields.flag("dry_run", dry_run);
+        fields.count("max_repairs", max_repairs);
+        fields.text("actor", actor);
     }
 };
 

@@ -22,15 +22,15 @@ struct buyer_import_requested
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("request_id", request_id);
-        members.id("course_id", course_id);
-        members.one_of("resolution", resolution);
-        members.text("buyer_id", buyer_id);
-        members.text("user_id", user_id);
-        members.text("actor", actor);
-        members.text("reason", reason);
+        fields.uuid("request_id", request_id);
+        fields.id("course_id", course_id);
+        fields.one_of("resolution", resolution);
+        fields.text("buyer_id", buyer_id);
+        fields.text("user_id", user_id);
+        fields.text("actor", actor);
+        fields.text("reason", reason);
     }
 };
 

@@ -18,10 +18,10 @@ struct course_connected
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.id("course_id", course_id);
-        members.one_of("source", source);
+        fields.id("course_id", course_id);
+        fields.one_of("source", source);
     }
 };
 

@@ -26,16 +26,16 @@ struct course_structure_synced
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.id("course_id", course_id);
-        members.count("module_count", modules);
-        members.count("lesson_count", lessons);
-        members.count("step_count", steps);
-        members.ids("lessons_without_tasks", lessons_without_tasks);
-        members.ids("added_lesson_ids", added_lesson_ids);
-        members.ids("moved_lesson_ids", moved_lesson_ids);
-        members.ids("removed_lesson_ids", removed_lesson_ids);
+        fields.id("course_id", course_id);
+        fields.count("module_count", modules);
+        fields.count("lesson_count", lessons);
+        fields.count("step_count", steps);
+        fields.ids("lessons_without_tasks", lessons_without_tasks);
+        fields.ids("added_lesson_ids", added_lesson_ids);
+        fields.ids("moved_lesson_ids", moved_lesson_ids);
+        fields.ids("removed_lesson_ids", removed_lesson_ids);
     }
 };
 

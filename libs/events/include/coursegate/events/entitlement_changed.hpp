@@ -18,10 +18,10 @@ struct entitlement_changed
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("user_id", user_id);
-        members.id("course_id", course_id);
+        fields.uuid("user_id", user_id);
+        fields.id("course_id", course_id);
     }
 };
 

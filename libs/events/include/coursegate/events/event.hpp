@@ -1,4 +1,4 @@
-// What makes a struct an event: a wire name, a version, a subject, and a list of its members.
+// What makes a struct an event: a wire name, a version, a subject, and a visitor of its fields.
 //
 //   struct lesson_passed
 //   {
@@ -6,7 +6,7 @@
 //       static constexpr int version = 1;
 //       …fields…
 //       std::string subject() const;
-//       void list(auto& members) { … } // names each field once, for writing and reading
+//       void visit_fields(auto& fields) { … } // names each field once, for writing and reading
 //   };
 #pragma once
 
@@ -33,8 +33,8 @@ concept event = requires(const E& payload) {
 };
 
 namespace detail {
-std::string serialize_fields(const std::function<void(field_codec&)>& list);
-base::result<void> parse_fields(std::string_view data, const std::function<void(field_codec&)>& list);
+std::string serialize_fields(const std::function<void(field_codec&)>& visit);
+base::result<void> parse_fields(std::string_view data, const std::function<void(field_codec&)>& visit);
 } // namespace detail
 
 // A new envelope (fresh id, time now) around `payload`. `source` is the service's name without the slash. An event
@@ -52,7 +52,8 @@ envelope wrap(std::string_view source, const E& payload, const cause& caused_by 
     out.correlation_id =
         caused_by.correlation_id.empty() ? base::to_string(out.id) : caused_by.correlation_id;
     out.traceparent = caused_by.traceparent.empty() ? base::new_traceparent() : caused_by.traceparent;
-    out.data = detail::serialize_fields([copy = payload](field_codec& m) mutable { copy.list(m); });
+    out.data =
+        detail::serialize_fields([copy = payload](field_codec& codec) mutable { copy.visit_fields(codec); });
     return out;
 }
 
@@ -61,7 +62,7 @@ template <event E>
 base::result<E> unwrap(const envelope& env)
 {
     E out;
-    const auto parsed = detail::parse_fields(env.data, [&](field_codec& m) { out.list(m); });
+    const auto parsed = detail::parse_fields(env.data, [&](field_codec& codec) { out.visit_fields(codec); });
     if (!parsed.has_value())
         return parsed.error();
     return out;

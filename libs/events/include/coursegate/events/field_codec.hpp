@@ -1,7 +1,7 @@
-// Common parts of every event's header: the field types, and `field_codec`. An event lists the members of its
-// `data` once, and that list serves both writing and reading. Reading throws std::invalid_argument, whose
-// text begins with the member's name, when a member is missing, has another type or has a value that the
-// schema forbids. Optional members are left out, never null.
+// Common parts of every event's header: the field types, and `field_codec`. An event's visit_fields() names each field
+// of its `data` once, for both writing and reading. Reading throws std::invalid_argument, whose text begins with the
+// field's name, when a field is missing, has another type or has a value that the schema forbids. Optional fields are
+// left out, never null.
 #pragma once
 
 #include "coursegate/base/clock.hpp"

@@ -17,12 +17,12 @@ struct free_order_requested
     base::uuid staff_id{}; // who added the guest
 
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("order_id", order_id);
-        members.uuid("product_id", product_id);
-        members.uuid("user_id", user_id);
-        members.uuid("staff_id", staff_id);
+        fields.uuid("order_id", order_id);
+        fields.uuid("product_id", product_id);
+        fields.uuid("user_id", user_id);
+        fields.uuid("staff_id", staff_id);
     }
 };
 

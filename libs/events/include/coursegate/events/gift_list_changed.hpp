@@ -15,7 +15,7 @@ struct gift_list_changed
     std::string bot; // its name in telegram.v_bots
 
     std::string subject() const { return "bot/" + bot; }
-    void list(auto& members) { members.text("bot", bot); }
+    void visit_fields(auto& fields) { fields.text("bot", bot); }
 };
 
 } // namespace coursegate::events

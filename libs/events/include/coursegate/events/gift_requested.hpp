@@ -20,15 +20,15 @@ struct gift_requested
     std::optional<std::string> text{};    // plain, at most 128 characters; everybody can read it
 
     std::string subject() const { return "gift/" + base::to_string(purchase_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("purchase_id", purchase_id);
-        members.text("bot", bot);
-        members.uuid("user_id", user_id);
-        members.text("channel", channel);
-        members.text("gift_id", gift_id);
-        members.id("stars", stars);
-        members.text("text", text);
+        fields.uuid("purchase_id", purchase_id);
+        fields.text("bot", bot);
+        fields.uuid("user_id", user_id);
+        fields.text("channel", channel);
+        fields.text("gift_id", gift_id);
+        fields.id("stars", stars);
+        fields.text("text", text);
     }
 };
 

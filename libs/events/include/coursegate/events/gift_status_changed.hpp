@@ -15,7 +15,7 @@ struct gift_status_changed
     base::uuid purchase_id{};
 
     std::string subject() const { return "gift/" + base::to_string(purchase_id); }
-    void list(auto& members) { members.uuid("purchase_id", purchase_id); }
+    void visit_fields(auto& fields) { fields.uuid("purchase_id", purchase_id); }
 };
 
 } // namespace coursegate::events

@@ -33,22 +33,22 @@ struct grant_issued
     {
         return stepik_user_id ? subject_of_student(course_id, *stepik_user_id) : subject_of_user(user_id);
     }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("grant_id", grant_id);
-        members.uuid("user_id", user_id);
-        members.id("stepik_user_id", stepik_user_id);
-        members.id("course_id", course_id);
-        members.id("lesson_id", lesson_id);
-        members.text("subscription_code", subscription_code);
-        members.slug("cause", cause);
-        members.one_of("priority", priority);
-        members.time("earliest_passed_at", earliest_passed_at);
-        members.time("latest_passed_at", latest_passed_at);
-        members.time("seen_at", seen_at);
-        members.time("queued_at", queued_at);
-        members.time("requested_at", requested_at);
-        members.time("confirmed_at", confirmed_at);
+        fields.uuid("grant_id", grant_id);
+        fields.uuid("user_id", user_id);
+        fields.id("stepik_user_id", stepik_user_id);
+        fields.id("course_id", course_id);
+        fields.id("lesson_id", lesson_id);
+        fields.text("subscription_code", subscription_code);
+        fields.slug("cause", cause);
+        fields.one_of("priority", priority);
+        fields.time("earliest_passed_at", earliest_passed_at);
+        fields.time("latest_passed_at", latest_passed_at);
+        fields.time("seen_at", seen_at);
+        fields.time("queued_at", queued_at);
+        fields.time("requested_at", requested_at);
+        fields.time("confirmed_at", confirmed_at);
     }
 };
 

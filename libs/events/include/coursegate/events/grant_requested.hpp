@@ -22,15 +22,15 @@ struct grant_requested
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("request_id", request_id);
-        members.uuid("user_id", user_id);
-        members.id("course_id", course_id);
-        members.id("lesson_id", lesson_id);
-        members.text("actor", actor);
-        members.text("reason", reason);
-        members.text("message_to_student", message_to_student);
+        fields.uuid("request_id", request_id);
+        fields.uuid("user_id", user_id);
+        fields.id("course_id", course_id);
+        fields.id("lesson_id", lesson_id);
+        fields.text("actor", actor);
+        fields.text("reason", reason);
+        fields.text("message_to_student", message_to_student);
     }
 };
 

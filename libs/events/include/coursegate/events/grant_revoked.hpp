@@ -28,18 +28,18 @@ struct grant_revoked
     {
         return stepik_user_id ? subject_of_student(course_id, *stepik_user_id) : subject_of_user(user_id);
     }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("grant_id", grant_id);
-        members.uuid("user_id", user_id);
-        members.id("stepik_user_id", stepik_user_id);
-        members.id("course_id", course_id);
-        members.id("lesson_id", lesson_id);
-        members.text("subscription_code", subscription_code);
-        members.text("actor", actor);
-        members.text("reason", reason);
-        members.text("message_to_student", message_to_student);
-        members.time("revoked_at", revoked_at);
+        fields.uuid("grant_id", grant_id);
+        fields.uuid("user_id", user_id);
+        fields.id("stepik_user_id", stepik_user_id);
+        fields.id("course_id", course_id);
+        fields.id("lesson_id", lesson_id);
+        fields.text("subscription_code", subscription_code);
+        fields.text("actor", actor);
+        fields.text("reason", reason);
+        fields.text("message_to_student", message_to_student);
+        fields.time("revoked_at", revoked_at);
     }
 };
 

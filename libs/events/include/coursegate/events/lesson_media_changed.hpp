@@ -16,10 +16,10 @@ struct lesson_media_changed
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.id("course_id", course_id);
-        members.ids("lesson_ids", lesson_ids);
+        fields.id("course_id", course_id);
+        fields.ids("lesson_ids", lesson_ids);
     }
 };
 

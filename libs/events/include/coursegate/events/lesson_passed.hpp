@@ -24,15 +24,15 @@ struct lesson_passed
 
     // "course/<id>/student/<stepik id>"
     std::string subject() const { return subject_of_student(course_id, stepik_user_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.id("course_id", course_id);
-        members.id("stepik_user_id", stepik_user_id);
-        members.id("lesson_id", lesson_id);
-        members.time("earliest_passed_at", earliest_passed_at);
-        members.time("latest_passed_at", latest_passed_at);
-        members.time("seen_at", seen_at);
-        members.flag("backfill", backfill);
+        fields.id("course_id", course_id);
+        fields.id("stepik_user_id", stepik_user_id);
+        fields.id("lesson_id", lesson_id);
+        fields.time("earliest_passed_at", earliest_passed_at);
+        fields.time("latest_passed_at", latest_passed_at);
+        fields.time("seen_at", seen_at);
+        fields.flag("backfill", backfill);
     }
 };
 

@@ -18,12 +18,12 @@ struct lesson_sent_for_review
 
     // "course/<id>/student/<stepik id>"
     std::string subject() const { return subject_of_student(course_id, stepik_user_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.id("course_id", course_id);
-        members.id("stepik_user_id", stepik_user_id);
-        members.id("lesson_id", lesson_id);
-        members.flag("backfill", backfill);
+        fields.id("course_id", course_id);
+        fields.id("stepik_user_id", stepik_user_id);
+        fields.id("lesson_id", lesson_id);
+        fields.flag("backfill", backfill);
     }
 };
 

@@ -16,7 +16,7 @@ struct listings_changed
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& members) { members.id("course_id", course_id); }
+    void visit_fields(auto& fields) { fields.id("course_id", course_id); }
 };
 
 } // namespace coursegate::events

@@ -15,10 +15,10 @@ struct name_entered
     std::string name; // the full name
 
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("user_id", user_id);
-        members.text("name", name);
+        fields.uuid("user_id", user_id);
+        fields.text("name", name);
     }
 };
 

@@ -121,29 +121,29 @@ struct notification_requested
 
     // "user/<id>"
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("user_id", user_id);
-        members.text("deduplication_key", deduplication_key);
-        members.text("heading", heading);
-        members.text("text", text);
-        members.texts("values", values);
-        members.times("times", times);
-        members.path("link", link);
-        members.text("button", button);
-        members.id("course_id", course_id);
-        members.flag("urgent", urgent);
-        members.time("until", until);
-        members.id("sender_course_id", sender_course_id);
-        members.flag("is_requested", is_requested);
-        members.texts("qr_codes", qr_codes);
-        members.texts("attachments", attachments);
-        members.text("details", details);
-        members.uuid("order_id", order_id);
-        members.uuid("about_user_id", about_user_id);
-        members.text("topic", topic);
-        members.text("time_zone", time_zone);
-        members.flag("is_in_person", is_in_person);
+        fields.uuid("user_id", user_id);
+        fields.text("deduplication_key", deduplication_key);
+        fields.text("heading", heading);
+        fields.text("text", text);
+        fields.texts("values", values);
+        fields.times("times", times);
+        fields.path("link", link);
+        fields.text("button", button);
+        fields.id("course_id", course_id);
+        fields.flag("urgent", urgent);
+        fields.time("until", until);
+        fields.id("sender_course_id", sender_course_id);
+        fields.flag("is_requested", is_requested);
+        fields.texts("qr_codes", qr_codes);
+        fields.texts("attachments", attachments);
+        fields.text("details", details);
+        fields.uuid("order_id", order_id);
+        fields.uuid("about_user_id", about_user_id);
+        fields.text("topic", topic);
+        fields.text("time_zone", time_zone);
+        fields.flag("is_in_person", is_in_person);
     }
 };
 

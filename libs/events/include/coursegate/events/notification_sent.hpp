@@ -21,14 +21,14 @@ struct notification_sent
 
     // "user/<id>"
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("notification_id", notification_id);
-        members.uuid("user_id", user_id);
-        members.one_of("channel", channel);
-        members.id("course_id", course_id);
-        members.ids("lesson_ids", lesson_ids);
-        members.time("notified_at", notified_at);
+        fields.uuid("notification_id", notification_id);
+        fields.uuid("user_id", user_id);
+        fields.one_of("channel", channel);
+        fields.id("course_id", course_id);
+        fields.ids("lesson_ids", lesson_ids);
+        fields.time("notified_at", notified_at);
     }
 };
 

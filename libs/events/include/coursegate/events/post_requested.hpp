@@ -25,18 +25,18 @@ struct post_requested
     bool is_withdrawn = false; // delete the post; where Telegram forbids that, `text` replaces it
 
     std::string subject() const { return "placement/" + base::to_string(placement_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("placement_id", placement_id);
-        members.page("revision", revision);
-        members.page("attempt", attempt);
-        members.uuid("channel_id", channel_id);
-        members.text("text", text);
-        members.text("preview_url", preview_url);
-        members.text("button_text", button_text);
-        members.text("button_url", button_url);
-        members.time("not_after", not_after);
-        members.flag("is_withdrawn", is_withdrawn);
+        fields.uuid("placement_id", placement_id);
+        fields.page("revision", revision);
+        fields.page("attempt", attempt);
+        fields.uuid("channel_id", channel_id);
+        fields.text("text", text);
+        fields.text("preview_url", preview_url);
+        fields.text("button_text", button_text);
+        fields.text("button_url", button_url);
+        fields.time("not_after", not_after);
+        fields.flag("is_withdrawn", is_withdrawn);
     }
 };
 

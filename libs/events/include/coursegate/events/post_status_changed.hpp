@@ -14,7 +14,7 @@ struct post_status_changed
     base::uuid placement_id{};
 
     std::string subject() const { return "placement/" + base::to_string(placement_id); }
-    void list(auto& members) { members.uuid("placement_id", placement_id); }
+    void visit_fields(auto& fields) { fields.uuid("placement_id", placement_id); }
 };
 
 } // namespace coursegate::events

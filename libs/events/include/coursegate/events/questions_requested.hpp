@@ -16,10 +16,10 @@ struct questions_requested
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.id("course_id", course_id);
-        members.uuid("request_id", request_id);
+        fields.id("course_id", course_id);
+        fields.uuid("request_id", request_id);
     }
 };
 

@@ -15,7 +15,7 @@ struct sign_in_link_issued
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& members) { members.uuid("user_id", user_id); }
+    void visit_fields(auto& fields) { fields.uuid("user_id", user_id); }
 };
 
 } // namespace coursegate::events

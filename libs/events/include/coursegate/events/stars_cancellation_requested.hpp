@@ -14,7 +14,7 @@ struct stars_cancellation_requested
     std::string charge_id; // Telegram's id of the subscription's first charge
 
     std::string subject() const { return "charge/" + charge_id; }
-    void list(auto& members) { members.text("charge_id", charge_id); }
+    void visit_fields(auto& fields) { fields.text("charge_id", charge_id); }
 };
 
 } // namespace coursegate::events

@@ -18,13 +18,13 @@ struct stars_invoice_requested
     std::optional<bool> is_subscription{}; // Telegram charges the same again every 30 days; left out: false
 
     std::string subject() const { return "payment/" + base::to_string(payment_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("payment_id", payment_id);
-        members.text("bot", bot);
-        members.text("title", title);
-        members.id("stars", stars);
-        members.flag("is_subscription", is_subscription);
+        fields.uuid("payment_id", payment_id);
+        fields.text("bot", bot);
+        fields.text("title", title);
+        fields.id("stars", stars);
+        fields.flag("is_subscription", is_subscription);
     }
 };
 

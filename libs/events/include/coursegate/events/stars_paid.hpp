@@ -16,11 +16,11 @@ struct stars_paid
     std::int64_t stars = 0;
 
     std::string subject() const { return "payment/" + base::to_string(payment_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("payment_id", payment_id);
-        members.text("charge_id", charge_id);
-        members.id("stars", stars);
+        fields.uuid("payment_id", payment_id);
+        fields.text("charge_id", charge_id);
+        fields.id("stars", stars);
     }
 };
 

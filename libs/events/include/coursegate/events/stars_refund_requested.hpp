@@ -15,10 +15,10 @@ struct stars_refund_requested
     base::uuid request_id{}; // a new id means that a person retries a refused refund
 
     std::string subject() const { return "charge/" + charge_id; }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.text("charge_id", charge_id);
-        members.uuid("request_id", request_id);
+        fields.text("charge_id", charge_id);
+        fields.uuid("request_id", request_id);
     }
 };
 

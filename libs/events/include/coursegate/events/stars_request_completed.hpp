@@ -15,7 +15,7 @@ struct stars_request_completed
     base::uuid payment_id{}; // billing's id of the payment
 
     std::string subject() const { return "payment/" + base::to_string(payment_id); }
-    void list(auto& members) { members.uuid("payment_id", payment_id); }
+    void visit_fields(auto& fields) { fields.uuid("payment_id", payment_id); }
 };
 
 } // namespace coursegate::events

@@ -18,12 +18,12 @@ struct stepik_account_found
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("user_id", user_id);
-        members.id("course_id", course_id);
-        members.id("stepik_user_id", stepik_user_id);
-        members.time("account_updated_at", account_updated_at);
+        fields.uuid("user_id", user_id);
+        fields.id("course_id", course_id);
+        fields.id("stepik_user_id", stepik_user_id);
+        fields.time("account_updated_at", account_updated_at);
     }
 };
 

@@ -18,10 +18,10 @@ struct structure_sync_due
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.id("course_id", course_id);
-        members.number("term", term);
+        fields.id("course_id", course_id);
+        fields.number("term", term);
     }
 };
 

@@ -20,13 +20,13 @@ struct student_enrolled
 
     // "course/<id>/student/<stepik id>"
     std::string subject() const { return subject_of_student(course_id, stepik_user_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.id("course_id", course_id);
-        members.id("stepik_user_id", stepik_user_id);
-        members.time("date_joined", date_joined);
-        members.time("seen_at", seen_at);
-        members.text("role", role);
+        fields.id("course_id", course_id);
+        fields.id("stepik_user_id", stepik_user_id);
+        fields.time("date_joined", date_joined);
+        fields.time("seen_at", seen_at);
+        fields.text("role", role);
     }
 };
 

@@ -18,11 +18,11 @@ struct student_left
 
     // "course/<id>/student/<stepik id>"
     std::string subject() const { return subject_of_student(course_id, stepik_user_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.id("course_id", course_id);
-        members.id("stepik_user_id", stepik_user_id);
-        members.time("left_at", left_at);
+        fields.id("course_id", course_id);
+        fields.id("stepik_user_id", stepik_user_id);
+        fields.time("left_at", left_at);
     }
 };
 

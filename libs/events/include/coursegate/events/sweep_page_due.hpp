@@ -20,12 +20,12 @@ struct sweep_page_due
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("sweep_id", sweep_id);
-        members.id("course_id", course_id);
-        members.page("page", page);
-        members.number("term", term);
+        fields.uuid("sweep_id", sweep_id);
+        fields.id("course_id", course_id);
+        fields.page("page", page);
+        fields.number("term", term);
     }
 };
 

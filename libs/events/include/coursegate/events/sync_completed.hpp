@@ -22,15 +22,15 @@ struct sync_completed
 
     // "course/<id>/student/<stepik id>"
     std::string subject() const { return subject_of_student(course_id, stepik_user_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("request_id", request_id);
-        members.id("course_id", course_id);
-        members.id("stepik_user_id", stepik_user_id);
-        members.one_of("outcome", outcome);
-        members.ids("newly_passed_lesson_ids", newly_passed_lesson_ids);
-        members.text("detail", detail);
-        members.time("checked_at", checked_at);
+        fields.uuid("request_id", request_id);
+        fields.id("course_id", course_id);
+        fields.id("stepik_user_id", stepik_user_id);
+        fields.one_of("outcome", outcome);
+        fields.ids("newly_passed_lesson_ids", newly_passed_lesson_ids);
+        fields.text("detail", detail);
+        fields.time("checked_at", checked_at);
     }
 };
 

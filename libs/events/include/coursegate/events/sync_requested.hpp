@@ -18,12 +18,12 @@ struct sync_requested
 
     // "course/<id>/student/<stepik id>"
     std::string subject() const { return subject_of_student(course_id, stepik_user_id); }
-    void list(auto& members)
+    void visit_fields(auto& fields)
     {
-        members.uuid("request_id", request_id);
-        members.id("course_id", course_id);
-        members.id("stepik_user_id", stepik_user_id);
-        members.text("requested_by", requested_by);
+        fields.uuid("request_id", request_id);
+        fields.id("course_id", course_id);
+        fields.id("stepik_user_id", stepik_user_id);
+        fields.text("requested_by", requested_by);
     }
 };
 

@@ -21,10 +21,10 @@ namespace coursegate::site {
 
 struct idempotent_call
 {
-    std::string principal; // keys are scoped to one caller
-    std::string key;       // as sent
-    std::string route;     // "POST /v1/grants"
-    std::string body_hash; // SHA-256 of target and body
+    std::string principal;    // keys are scoped to one caller
+    std::string key;          // as sent
+    std::string route;        // "POST /v1/grants"
+    std::string request_hash; // SHA-256 of target and body, stored in the column body_hash
 };
 
 // The response to a write: a status and JSON text (empty with 204).

@@ -16,6 +16,7 @@ constexpr db::statement select_star_products{"telegram.select_star_products", R"
       (select seats_left from billing.v_seats_left l where l.product_id = p.product_id) from billing.v_star_products p
     order by course_id, is_whole_course desc, stars, product_id)"};
 
+// `is_own` is false, not null, if the buyer has not linked Telegram.
 constexpr db::statement select_payers_orders{"telegram.select_payers_orders", R"(
     select o.order_id, o.number, o.title, o.state, o.created_at, o.stars, o.seller, o.contact,
       coalesce(s.telegram_id = $1, false) as is_own, coalesce(s.locale, '') as language

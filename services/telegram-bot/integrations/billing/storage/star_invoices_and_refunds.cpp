@@ -8,6 +8,7 @@ namespace coursegate::telegram_bot {
 namespace {
 
 // A buyer who has not linked Telegram may pay from any Telegram account that is not linked to another person.
+// That is the second argument of `coalesce`, which applies when the payer has no account.
 constexpr db::statement select_payable{"telegram.select_payable", R"(
     select coalesce(payer.locale, '') as language, o.state, coalesce(o.stars, 0) as stars,
       coalesce(payer.user_id = o.user_id, buyer.telegram_id is null) as belongs_to_payer
