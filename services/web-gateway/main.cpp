@@ -67,8 +67,7 @@ try {
     http::client http_client{daemon.executor()};
     identity_providers identity_providers{http_client, settings.providers};
     password_service passwords{settings.mail};
-    async::thread_pool broker_threads{
-        async::thread_pool_settings{.name = "broker-looks", .threads = 1, .queue = 8}};
+    async::thread_pool broker_threads{{.name = "dead-letters", .threads = 1, .queue = 8}};
     dead_letters dead_letters{common.broker, broker_threads};
     course_checks course_checks{http_client, settings.stepik_url, settings.boomstream_url};
     rate_limiter api_limits{settings.api_requests_per_minute};

@@ -57,11 +57,11 @@ std::string to_latin_layout(std::string_view text)
 // Adds the whole text and each of its words.
 void add_words(std::vector<std::string>& words, const std::string& text)
 {
-    constexpr std::string_view separators = " @.-_+/:";
+    constexpr std::string_view word_separators = " @.-_+/:";
     const auto all = fold_for_comparison(text);
     words.push_back(to_latin_layout(all));
     for (std::size_t from = 0; from < all.size();) {
-        const auto end = std::min(all.find_first_of(separators, from), all.size());
+        const auto end = std::min(all.find_first_of(word_separators, from), all.size());
         if (end - from >= 3)
             words.push_back(to_latin_layout(std::string_view(all).substr(from, end - from)));
         from = end + 1;

@@ -21,7 +21,7 @@
 namespace coursegate::ctl {
 namespace {
 
-const std::vector<api_command> table{
+const std::vector<api_command> all_api_commands{
     {"users [WORDS] [--limit N]",
         "list users, newest first; WORDS is part of an email or name, or a Stepik ID",
         "GET /v1/users?q={words}", "users: email first_name last_name stepik_user_id telegram_username id"},
@@ -354,7 +354,7 @@ int run_api_command(
 std::vector<command> api_commands()
 {
     std::vector<command> out;
-    for (const auto& command : table)
+    for (const auto& command : all_api_commands)
         out.push_back({parse_usage(command.usage).name,
             command.usage + (command.request.starts_with("GET ") ? " [--json]" : " [--dry-run] [--json]"),
             command.description, [&command](runtime::environment& env, const std::vector<std::string>& argv) {

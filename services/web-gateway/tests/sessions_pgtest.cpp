@@ -18,7 +18,7 @@ TEST_CASE("each sign-in has a token of its own and ends the session the browser 
     const auto boris = gateway.add_user_with_code("boris@example.org", "223456789");
     test_browser browser(gateway);
     const auto csrf = browser.get("/login").hidden_field("csrf");
-    const auto login_cookie = browser.cookies["__Host-login"];
+    const auto login_cookie_value = browser.cookies["__Host-login"];
     // A token somebody planted is not taken over.
     browser.cookies["__Host-session"] = std::string(64, 'a');
     CHECK(browser.post("/login", {{"csrf", csrf}, {"email", "anna@example.org"}, {"code", "123456789"}})
@@ -27,7 +27,7 @@ TEST_CASE("each sign-in has a token of its own and ends the session the browser 
     CHECK(first != std::string(64, 'a'));
 
     // The same browser signs in as somebody else, by a form from before.
-    browser.cookies["__Host-login"] = login_cookie;
+    browser.cookies["__Host-login"] = login_cookie_value;
     CHECK(browser.post("/login", {{"csrf", csrf}, {"email", "boris@example.org"}, {"code", "223456789"}})
               .status == 303);
     CHECK(browser.token() != first);

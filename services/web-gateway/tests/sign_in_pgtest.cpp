@@ -244,13 +244,14 @@ TEST_CASE("no session token, code or CSRF secret is in the database or the log")
     const second_gateway logging(gateway); // with an access log
     test_browser browser(gateway, logging.port());
     browser.sign_in("anna@example.org", "987654321");
-    const auto login_cookie = browser.cookies["__Host-login"];
+    const auto login_cookie_value = browser.cookies["__Host-login"];
     browser.sign_in("anna@example.org", "123456789");
     const auto csrf = browser.csrf();
     browser.post("/profile/sessions/end", {{"csrf", "wrong"}, {"session", "x"}});
     const auto kept = gateway.database_snapshot();
     CHECK(log.has("/profile/sessions/end"));
-    const std::vector<std::string> secrets{browser.token(), login_cookie, csrf, "987654321", "123456789"};
+    const std::vector<std::string> secrets{
+        browser.token(), login_cookie_value, csrf, "987654321", "123456789"};
     for (const auto& secret : secrets) {
         REQUIRE(secret.size() >= 9);
         CHECK(kept.find(secret) == std::string::npos);

@@ -138,10 +138,10 @@ public:
             gateway.call(testkit::admin_token_visitor(), method, target, body.is_null() ? "" : body.dump());
         return {response.status, nlohmann::json::parse(response.text, nullptr, false)};
     }
-    nlohmann::json create_by_api(const test_endpoint& endpoint)
+    nlohmann::json create_by_api(const test_endpoint& receiver)
     {
         const auto response =
-            call_api("POST", "/v1/webhooks", {{"url", endpoint.url()}, {"types", {"lesson_passed"}}});
+            call_api("POST", "/v1/webhooks", {{"url", receiver.url()}, {"types", {"lesson_passed"}}});
         REQUIRE(response.status == 201);
         return response.body;
     }

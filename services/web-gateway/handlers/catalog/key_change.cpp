@@ -168,10 +168,10 @@ http::response render_key_updates(
     const page_translator tr(app.pages, viewer);
     nlohmann::json data{{"course_title", changed.name()}, {"course_path", path_of_course(changed.id)}};
     for (const auto& update : updates)
-        data[update.problem ? "kept" : "saved"]["courses"].push_back(
-            nlohmann::json{{"other_id", update.holder.course_id}, {"other_title", update.holder.course_title},
-                {"provider", update.holder.provider == key_provider::stepik ? "Stepik" : "Boomstream"},
-                {"problem_message", update.problem ? tr.text(problem_message(*update.problem)) : std::string()}});
+        data[update.problem ? "kept" : "saved"]["courses"].push_back(nlohmann::json{
+            {"other_id", update.holder.course_id}, {"other_title", update.holder.course_title},
+            {"provider", update.holder.provider == key_provider::stepik ? "Stepik" : "Boomstream"},
+            {"problem_message", update.problem ? tr.text(problem_message(*update.problem)) : std::string()}});
     return render_admin_page(app, viewer, "/admin/courses", "keys_changed", std::move(data));
 }
 

@@ -282,9 +282,8 @@ http::response render_media_diff(gateway& app, const visitor& viewer, const medi
     data["omitted_count"] = tr.plural(msg("{n} course video is missing from the table."),
         msg("{n} course videos are missing from the table."), removed_count);
     data["may_add"] = preview.may_add && removed_count > 0;
-    data["add_error"] = preview.add_error.empty()
-                            ? std::string()
-                            : translate_error(app.pages, viewer.language, preview.add_error);
+    data["add_error"] =
+        preview.add_error.empty() ? "" : translate_error(app.pages, viewer.language, preview.add_error);
     data["exposure_warnings"] = exposure_warnings(tr, view, preview, at_boomstream);
     for (const auto effect : adding_effects)
         data["exposure_warnings"].push_back({{"sentence", tr.text(effect)}});

@@ -291,18 +291,11 @@ async::task<http::response> render_student_page(
         page_data.roles.empty() && page_data.student.created_by.starts_with("user/");
     data["may_change"] = may_change_account(viewer, page_data.student);
     data["may_change_sign_in_methods"] = may_edit_sign_in_methods(viewer, page_data.student);
-    for (const auto& course : page_data.searchable_courses) {
-        nlohmann::json item;
-        item["course_id"] = course.id;
-        item["course_title"] = course.name();
-        data["stepik_search"]["courses"].push_back(std::move(item));
-    }
-    for (const auto& person : feedback.found) {
-        nlohmann::json item;
-        item["stepik_id"] = person.id;
-        item["stepik_name"] = person.full_name;
-        data["found"]["people"].push_back(std::move(item));
-    }
+    for (const auto& course : page_data.searchable_courses)
+        data["stepik_search"]["courses"].push_back(
+            {{"course_id", course.id}, {"course_title", course.name()}});
+    for (const auto& person : feedback.found)
+        data["found"]["people"].push_back({{"stepik_id", person.id}, {"stepik_name", person.full_name}});
     data["nonce"] = base::to_string(base::new_uuid());
     data["courses"] = nlohmann::json::array();
     for (const auto& enrolled_course : page_data.view.courses) {
@@ -315,9 +308,9 @@ async::task<http::response> render_student_page(
     data["undoable"] = undoable_batches_json(tr, page_data.undoable);
     data["from"] = student_page_path(id);
     data["timeline"] = nlohmann::json::array();
-    for (const auto& i : page_data.timeline)
-        if (is_news_to_staff(i))
-            data["timeline"].push_back(timeline_item_json(tr, i));
+    for (const auto& entry : page_data.timeline)
+        if (is_news_to_staff(entry))
+            data["timeline"].push_back(timeline_item_json(tr, entry));
     co_return render_admin_page(
         app, viewer, students_path, "student", std::move(data), feedback.error.empty() ? 200 : 422);
 }
