@@ -62,7 +62,7 @@ struct gateway_dependencies
     http::client web;
     identity_providers providers{web, provider_settings{}};
     password_service passwords{std::nullopt};
-    async::thread_pool broker_threads{{"broker-looks", 1, 8}};
+    async::thread_pool broker_threads{{"dead-letters", 1, 8}};
     dead_letters parked{unreachable_broker(), broker_threads};
     course_checks checks{web, "http://127.0.0.1:1", "http://127.0.0.1:1"};
     rate_limiter api_limits{0};
