@@ -160,11 +160,8 @@ TEST_CASE_METHOD(structure_world, "losing sight of a lesson's steps does not mak
 
 TEST_CASE_METHOD(structure_world, "a failed sync is retried after a backoff")
 {
-    for (int i = 0; i < 3; ++i)
-        stub.overrides["/api/units"].push_back(http::response::html(502, "bad gateway"));
-    // One unit is asked for alone at last; all of them fail, so the sync does.
-    for (int i = 0; i < 60; ++i)
-        stub.overrides["/api/units"].push_back(stub_stepik::error_response(403, "no"));
+    // Not a 502: those would open the circuit, and the retry would not reach Stepik.
+    stub.overrides["/api/units"].assign(10, http::response::html(200, "not JSON"));
     run_schedule_tick();
     deliver_work();
     CHECK(query_value("select structure_failures > 0 and structure_due_at > now() from courses") == "t");

@@ -24,7 +24,7 @@ std::set<std::string> statement_counts()
 {
     std::set<std::string> counts;
     const std::regex identifies(
-        "select_live|select_tokens_of_links|accounts.select_owner|accounts.select_person");
+        "select_active_sessions|select_tokens_of_links|accounts.select_owner|accounts.select_person");
     std::istringstream lines(metrics::render_prometheus());
     for (std::string line; std::getline(lines, line);)
         if (line.starts_with("coursegate_db_query_seconds_count") && !std::regex_search(line, identifies))
