@@ -191,7 +191,7 @@ def test_chat_by_the_api(school, show):
             f"/v1/me/streams/{show['show_id']}/{path}",
             body,
             key,
-            nonce=idempotency_key,
+            idempotency_key=idempotency_key,
         )
 
     response = call_api("POST", "messages", {"text": "Из программы"}, idempotency_key="one")

@@ -97,7 +97,7 @@ async function buyWithStars(card, offer) {
   const { parts, path, code } = termsOf(card, offer, 'XTR');
   const { pathname, searchParams } = new URL(path, window.location.href);
   const body = new URLSearchParams({
-    csrf: card.dataset.csrf, once: String(Math.random()), payment_method: `stars XTR ${parts}`, from: searchParams.get('from'), code,
+    csrf: card.dataset.csrf, nonce: String(Math.random()), payment_method: `stars XTR ${parts}`, from: searchParams.get('from'), code,
     terms_version: offer.terms_version,
   });
   const purchasePath = (await window.miniApp.request(`/app${pathname}/order`, { method: 'POST', body })).headers.get('Location');

@@ -82,10 +82,10 @@ function scheduleRender() {
 function connectStream() {
   live.hidden = false;
   const stream = new EventSource(live.dataset.stream); // reconnects automatically with the last event ID
-  const setStatus = (what) => {
-    live.dataset.state = what;
-    state.className = `badge ${what === 'live' ? 'open' : 'bad'}`;
-    state.textContent = live.dataset[what];
+  const setStatus = (status) => {
+    live.dataset.state = status;
+    state.className = `badge ${status === 'live' ? 'open' : 'bad'}`;
+    state.textContent = live.dataset[status];
   };
   stream.addEventListener('open', () => setStatus('live'));
   stream.addEventListener('error', () => setStatus(stream.readyState === EventSource.CLOSED ? 'over' : 'broken'));

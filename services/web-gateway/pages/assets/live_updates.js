@@ -312,8 +312,8 @@ function tick() {
 // Keeps the element `part` up to date, and listens for changes at the URL `stream`. from() returns the URL of its
 // fragment, or of a page that contains it (data-from), or null to pause updates. ask() is like fetch().
 // refused(response) is called on a 4xx status or a redirect, and changed() after each update.
-export function keepUpdated(what) {
-  page = what;
+export function keepUpdated(options) {
+  page = options;
   nextRefreshAt = Date.now() + 15_000;
   page.part.addEventListener('click', rememberToggle);
   restoreToggles();

@@ -21,9 +21,9 @@ function loadState() {
 }
 
 // Returns whether the state was saved. It lasts as long as the tab, across reloads.
-export function saveState(what) {
+export function saveState(changes) {
   try {
-    storage.setItem('app', JSON.stringify({ ...loadState(), ...what }));
+    storage.setItem('app', JSON.stringify({ ...loadState(), ...changes }));
     return true;
   } catch {
     return false;
@@ -200,7 +200,7 @@ export function mainButton(button, isBusy = false) {
     : { is_visible: false });
 }
 
-// Older clients keep their header, and so callback one that responds with fullscreen_failed.
+// Older clients keep their header, and so does one that responds with fullscreen_failed.
 export function setFullscreen(isOn) {
   if (isAtLeast('8.0')) post(isOn ? 'web_app_request_fullscreen' : 'web_app_exit_fullscreen');
 }
