@@ -195,7 +195,7 @@ def add_sample_submissions(author, buyer, email, product, say=RUSSIAN):
     author.send(
         task,
         f"{task}/result",
-        word="done",
+        press="done",
         result=say(
             "The loop is correct. Now try it with enumerate:",
             "Цикл верный. Попробуйте ещё вариант с enumerate:",

@@ -17,6 +17,7 @@ class _Forms(html.parser.HTMLParser):
     def __init__(self, page):
         super().__init__()
         self.all, self.errors = [], []
+        self.button_names = {}  # by the button's value
         self._select = self._area = None
         self._says_error = False
         self.feed(page)
@@ -24,6 +25,8 @@ class _Forms(html.parser.HTMLParser):
     def handle_starttag(self, tag, attributes):
         attribute = dict(attributes)
         self._says_error = self._says_error or "error" in (attribute.get("class") or "").split()
+        if tag == "button" and attribute.get("name"):
+            self.button_names[attribute.get("value")] = attribute["name"]
         if tag == "form":
             self.all.append((attribute.get("action") or "", {}, attribute.get("method")))
         elif self.all and attribute.get("name") and tag in ("input", "textarea", "select"):
@@ -98,15 +101,14 @@ class Visitor:
             page = error.read().decode("utf-8", "replace")
             raise Refused(f"{path}: {error.code} {' '.join(_Forms(page).errors) or page[:200]}") from error
 
-    def send(self, page, action, **changed):
+    def send(self, page, action, press=None, **changed):
         """Opens `page` and submits the form whose action starts with `action`, overriding these fields; None clears
-        a checkbox. Ignores search forms. Returns the next page."""
-        forms = [
-            form
-            for form in _Forms(self.get(page)).all
-            if form[2] == "post" and form[0].split("?")[0].startswith(action)
-        ]
+        a checkbox. `press` is the value of the button to submit with. Ignores search forms. Returns the next page."""
+        parsed = _Forms(self.get(page))
+        forms = [form for form in parsed.all if form[2] == "post" and form[0].split("?")[0].startswith(action)]
         if not forms:
             raise Refused(f"{page} has no form for {action}")
         url, fields, _ = next((form for form in forms if form[0].split("?")[0] == action), forms[0])
+        if press:
+            fields[parsed.button_names[press]] = press
         return self.get(url, {name: value for name, value in {**fields, **changed}.items() if value is not None})
