@@ -571,7 +571,11 @@ class World:
                 ]
             },
         )
-        self.sql("insert into catalog.lessons_without_video (course_id, lesson_id) table catalog.lessons_needing_video")
+        # The earlier commits of the upgrade tests do not have this view.
+        if self.sql("select to_regclass('catalog.lessons_needing_video')")[0][0]:
+            self.sql(
+                "insert into catalog.lessons_without_video (course_id, lesson_id) table catalog.lessons_needing_video"
+            )
 
     def visitor(self, email):
         """Returns a signed-in Visitor."""
