@@ -252,7 +252,7 @@ money parse_custom_amount(db::transaction& tx, const base::uuid& seller_id, cons
 {
     const auto amount = site::parse_money_input(amount_text, currency, "amount").amount;
     const auto options = list_payment_methods(tx, seller_id, viewer.user_id, currency);
-    if (options.empty() || (is_in_mini_app(viewer) && currency != currency::stars))
+    if (options.empty() || (viewer.is_in_mini_app() && currency != currency::stars))
         throw site::validation_error("amount", msg("The seller does not accept this payment method."));
     const amount_limits widest_limits{{1, currency}, max_custom_amount(currency)};
     amount_limits accepted{widest_limits.max_amount, widest_limits.min_amount};

@@ -124,7 +124,7 @@ purchase_view load_purchase_view(db::transaction& tx, const visitor& viewer, con
     out.remaining = amount_due(tx, out.order);
     out.payments = list_order_payments(tx, order_id);
     out.refunds = list_order_refunds(tx, order_id);
-    const bool is_allowed = !is_in_mini_app(viewer) || out.order.total.currency == currency::stars;
+    const bool is_allowed = !viewer.is_in_mini_app() || out.order.total.currency == currency::stars;
     if (out.order.state == order_state::open && is_allowed)
         out.payment_methods = list_payment_methods(tx, out.order.seller_id, viewer.user_id, out.remaining);
     if (!viewer.roles.empty())
@@ -577,7 +577,7 @@ async::task<http::response> purchase_page(const context& ctx, http::request& req
     auto view = co_await ctx.db.snapshot(load_view);
     const bool forwards_to_provider = request.query.get("pay").has_value();
     const bool is_return_from_provider =
-        !forwards_to_provider && !request.query.get("again") && !is_in_mini_app(viewer);
+        !forwards_to_provider && !request.query.get("again") && !viewer.is_in_mini_app();
     // A payment is polled at most once a second, so we may have to wait.
     for (int attempts = 0; is_return_from_provider && attempts < 4 && view.may_have_paid(); ++attempts) {
         const bool has_asked = co_await ctx.payments.poll_payment_now(view.payments.front().payment_id);
@@ -597,8 +597,8 @@ async::task<http::response> purchase_page(const context& ctx, http::request& req
         view.return_kind = checkout_return::back;
     const site::page_translator tr(ctx.pages, viewer);
     auto data = purchase_page_data(tr, view, forwards_to_provider);
-    data["in_app"] = is_in_mini_app(viewer);
-    if (is_in_mini_app(viewer) && view.order.total.currency != currency::stars && view.remaining.parts > 0) {
+    data["in_app"] = viewer.is_in_mini_app();
+    if (viewer.is_in_mini_app() && view.order.total.currency != currency::stars && view.remaining.parts > 0) {
         data["on_site"] = ctx.site_url + path_of_purchase(order_id); // Telegram allows only Stars in the app
         for (const auto* method : {"pay_url", "no_payment_method"})
             data.erase(method);

@@ -20,7 +20,7 @@ using texts::msg;
 // Sort key: the usual currency of the visitor's language, then euros and dollars, then the rest in enum order.
 int currency_rank(currency currency, const site::visitor& viewer)
 {
-    if (is_in_mini_app(viewer))
+    if (viewer.is_in_mini_app()) // Telegram allows only Stars there
         return currency == currency::stars ? 0 : 1;
     const auto local_currency = viewer.language == "ru"   ? currency::rub
                                 : viewer.language == "uk" ? currency::uah
@@ -32,11 +32,6 @@ int currency_rank(currency currency, const site::visitor& viewer)
 }
 
 } // namespace
-
-bool is_in_mini_app(const site::visitor& viewer)
-{
-    return viewer.is_in_mini_app();
-}
 
 std::string format_access_term(const site::page_translator& tr, const product& product)
 {
@@ -249,7 +244,7 @@ std::vector<payment_option> list_payment_options(db::transaction& tx, const base
     for (const auto& price : prices) {
         if (price.parts == 0)
             return {{{}, price}};
-        if (is_in_mini_app(viewer) && price.currency != currency::stars)
+        if (viewer.is_in_mini_app() && price.currency != currency::stars)
             continue;
         for (const auto& provider : list_payment_methods(tx, seller_id, viewer.user_id, price))
             if (!has_limited_seats || !is_slow_payment_method(provider))

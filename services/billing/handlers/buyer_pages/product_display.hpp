@@ -16,9 +16,6 @@
 
 namespace coursegate::billing {
 
-// Whether the visitor is in the Mini App, where Telegram allows no currency but Stars.
-bool is_in_mini_app(const site::visitor& viewer);
-
 // "Lifetime access", "until 5 January 2027"
 std::string format_access_term(const site::page_translator& tr, const product& product);
 // "51 videos · 7 hours · Homework review"; counts lessons if there are no videos yet. Empty if the text would only

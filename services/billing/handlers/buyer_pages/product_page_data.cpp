@@ -307,7 +307,7 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
         {"has_sale_ended", view.product.state == product_state::withdrawn ||
                                (view.is_off_sale && view.product.is_purchasable())},
         {"action", path_of_product(view.product.product_id) + "/order"},
-        {"nonce", base::to_string(base::new_uuid())}, {"in_app", is_in_mini_app(viewer)}};
+        {"nonce", base::to_string(base::new_uuid())}, {"in_app", viewer.is_in_mini_app()}};
     if (view.product.unlocks_lessons())
         data["to_videos"] = path_to_videos(view.product.contents);
     if (view.may_have_bought_in_telegram)
@@ -347,7 +347,7 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
         const auto* price = preferred_price(view.product.prices, viewer);
         data["price"] = price ? format_money(*price, tr.language()) : std::string();
         data["on_site"] =
-            is_in_mini_app(viewer) ? ctx.site_url + path_of_product(view.product.product_id) : std::string();
+            viewer.is_in_mini_app() ? ctx.site_url + path_of_product(view.product.product_id) : std::string();
     }
     if (view.has_code && !view.payment_options.empty()) {
         const auto& discounted = view.payment_options.front().price;

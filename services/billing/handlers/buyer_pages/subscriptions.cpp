@@ -80,7 +80,7 @@ async::task<http::response> subscription_page(
     data["method"] = saved_method.empty() ? payment_method_label(tr, subscription.provider) : saved_method;
     if (subscription.state == subscription_state::active)
         data["change"] = method_change_json(tr, subscription, change);
-    if (is_in_mini_app(viewer)) // Telegram allows only Stars there
+    if (viewer.is_in_mini_app()) // Telegram allows only Stars there
         data["on_site"] = ctx.site_url + path_of_subscription(order_id);
     data["since"] = tr.format_day(subscription.created_at);
     data["is_blocked"] = subscription.is_blocked;
