@@ -25,7 +25,7 @@ struct planning_session
             [&](db::transaction& tx) { return std::string(tx.exec(statement, params...)[0][0].c_str()); });
     }
 
-    // "<kept plans> <executions that were planned anew for their arguments>". Without kept plans it is "0 ".
+    // "<kept plans> <executions that were planned again for their arguments>". Without kept plans it is "0 ".
     std::string plans()
     {
         return value_of({"test.plans",

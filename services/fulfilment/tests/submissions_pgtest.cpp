@@ -158,7 +158,7 @@ TEST_CASE("the data export has a buyer's submissions; account deletion erases th
     };
     fixture.transact([&](db::transaction& tx) { merge_account_data(tx, anna.user_id, boris.user_id); });
     CHECK(fixture.reload_task(task).user_id == boris.user_id);
-    deliver_account_event(boris); // his account still exists, so nothing is erased
+    deliver_account_event(boris); // the account still exists, so nothing is erased
     CHECK(fixture.reload_task(task).state == task_state::waiting);
     fixture.sql("update accounts.users set deleted_at = now()");
     deliver_account_event(boris);

@@ -11,7 +11,7 @@ struct grant_buyers
     std::vector<std::string> live_scopes;
     const buyer* live = nullptr; // any live buyer, preferably the one that the grant names
     const buyer* in_flight = nullptr;
-    const buyer* most_delayed = nullptr; // of those that wait for a call
+    const buyer* slowest = nullptr; // of those that wait for a call
 };
 
 grant_buyers buyers_of(const grant& row, const buyer_map& buyers)
@@ -28,8 +28,8 @@ grant_buyers buyers_of(const grant& row, const buyer_map& buyers)
             found.live = &*live;
         if (incoming && incoming->is_in_flight())
             found.in_flight = &*incoming;
-        else if (incoming && !live && (!found.most_delayed || delay(*incoming) > delay(*found.most_delayed)))
-            found.most_delayed = &*incoming;
+        else if (incoming && !live && (!found.slowest || delay(*incoming) > delay(*found.slowest)))
+            found.slowest = &*incoming;
     }
     return found;
 }
@@ -40,8 +40,7 @@ grant_state state_of_wanted(const grant& row, const grant_buyers& buyers)
         return grant_state::confirmed;
     if (buyers.in_flight)
         return grant_state::requested;
-    return buyers.most_delayed && buyers.most_delayed->was_rejected() ? grant_state::failed
-                                                                      : grant_state::pending;
+    return buyers.slowest && buyers.slowest->was_rejected() ? grant_state::failed : grant_state::pending;
 }
 
 void enter_state(grant& row, grant_state state, base::time_point now)
@@ -67,8 +66,7 @@ grant with_state_of_buyers(grant row, const buyer_map& buyers, base::time_point 
     const auto state = state_of_wanted(row, found);
     // A call that has never reached Boomstream is no attempt.
     const bool was_answered = state == grant_state::confirmed || state == grant_state::failed;
-    const bool was_lost =
-        state == grant_state::pending && found.most_delayed && found.most_delayed->is_uncertain;
+    const bool was_lost = state == grant_state::pending && found.slowest && found.slowest->is_uncertain;
     if (row.state == grant_state::requested && (was_answered || was_lost))
         ++row.attempts;
     enter_state(row, state, now);
@@ -78,7 +76,7 @@ grant with_state_of_buyers(grant row, const buyer_map& buyers, base::time_point 
     row.revoked_by = row.revoke_reason = std::nullopt;
     row.playable_scopes = state == grant_state::confirmed ? found.live_scopes : std::vector<std::string>();
     row.request_deadline = state == grant_state::requested ? found.in_flight->request_deadline : std::nullopt;
-    const auto* waiting = row.awaits_call() ? found.most_delayed : nullptr;
+    const auto* waiting = row.awaits_call() ? found.slowest : nullptr;
     row.next_attempt_at =
         waiting && waiting->failures + waiting->unsent_count > 0 ? waiting->due_at : std::nullopt;
     if (state != grant_state::requested) // during a retry, pages keep showing the last error

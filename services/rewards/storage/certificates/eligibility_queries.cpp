@@ -20,7 +20,7 @@ constexpr db::statement select_template_lessons{"rewards.select_template_lessons
 
 // $1: the template, $2: its courses, $3: its exam. $4 and $5: course and id of each lesson that counts. $6: the people;
 // null: everybody who has a certificate's row or has passed the last of these lessons, since nobody else can have
-// finished. The certificate's own order counts whoever owns it, because billing and this daemon apply an account merge
+// finished. The certificate's own order counts for any owner, because billing and this daemon apply an account merge
 // at different moments. A Stepik account can be unlinked and linked to a friend's account, so a student whose passes
 // have earned another account's valid certificate is excluded.
 constexpr db::statement select_issuance_states{"rewards.select_issuance_states", R"(
