@@ -30,12 +30,15 @@ std::optional<std::pair<std::string_view, std::string_view>> split_declaration(
     return std::pair(text.substr(0, at), text.substr(at + mark.size()));
 }
 
+// An "a" after the number sorts a file between two others, which cannot be renamed once a database has them.
 template <std::size_t Digits>
 bool is_numbered_sql_file(std::string_view text)
 {
     const auto parts = split_declaration(text, "_");
-    return parts && parts->first.size() == Digits && consists_of(parts->first, "0123456789") &&
-           parts->second.ends_with(".sql") &&
+    if (!parts)
+        return false;
+    const auto number = parts->first.substr(0, parts->first.size() - (parts->first.ends_with('a') ? 1 : 0));
+    return number.size() == Digits && consists_of(number, "0123456789") && parts->second.ends_with(".sql") &&
            is_snake_case_name(parts->second.substr(0, parts->second.size() - 4));
 }
 
