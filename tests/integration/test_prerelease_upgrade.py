@@ -30,9 +30,9 @@ RESET_COLUMNS = [
     "learning.enrollments.results_digest",
 ]
 # Migrations drop these.
-DROPPED_COLUMNS = r"""access\.(code_migrations\..*|group_migrations\..*|grants\.is_migration|buyers\.(verify_after
-    |migration_due_at|replaced_buyer_id|needs_migration_from_group|is_selected_for_migration|is_deferred))
-    |accounts\.(merged_grants|moved_lessons)\..*"""
+DROPPED_COLUMNS = r"""access\.(code_migrations\..*|group_migrations\..*|grants\.is_migration|media\.waiting_count
+    |buyers\.(verify_after|migration_due_at|replaced_buyer_id|needs_migration_from_group|is_selected_for_migration
+    |is_deferred))|accounts\.(calendar_links|merged_grants|moved_lessons)\..*"""
 SELECT_COLUMNS = """
     select c.oid::regclass::text, string_agg(quote_ident(attname), ', ')
     from pg_class c join pg_attribute on attrelid = c.oid and attnum > 0 and not attisdropped

@@ -188,11 +188,12 @@ def test_every_student_keeps_their_verdicts_on_the_same_terms():
             return sorted(row for row in world.sql(EFFECTS) if row[1] in settled)
 
         def live_codes():
+            """Without expired ones, which play nothing. That of a video that has moved since is deleted."""
             emails = {school.students[name]["email"] for name in verdicts}
             return {
                 (buyer["media"], buyer["hash"])
                 for buyer in world.buyers()
-                if buyer["live"] and buyer["email"] in emails
+                if buyer["live"] and buyer["email"] in emails and not buyer["end_utc"].startswith("2020-")
             }
 
         # boomstream-grant does not see these before the upgrade.
@@ -236,8 +237,10 @@ def test_every_student_keeps_their_verdicts_on_the_same_terms():
 
         # The terms have survived, too.
         school.call("DELETE", "closed", f"/courses/{COURSE}/closure", **REASON)
-        school.await_lessons("closed", plain, target)
-        watch(world.visitor(school.students["closed"]["email"]), COURSE, target)
+        school.call("DELETE", "expired", f"/courses/{COURSE}/access-expiry", **REASON)
+        for name in "closed", "expired":
+            school.await_lessons(name, plain, target)
+            watch(world.visitor(school.students[name]["email"]), COURSE, target)
         for name, bought in ("lesson buyer", target), ("merged buyer", plain):
             school.await_lessons(name, bought)
             school.refund(name)
