@@ -259,10 +259,20 @@ class Model:
             return kept
         return YES if access.manual else max(kept, self.rule_allows(student, lesson))
 
+    def loses_shared_buyer(self, student, lesson):
+        """Whether its key is dead, and a course with a working key has just taken the same code away (decision 114)."""
+        course, video = lesson.course, self.access[student, lesson].watched
+        return course.wrong_key == "boomstream" and any(
+            (watched is video or not course.is_single) and self.has_earned(student, other) != YES
+            for other in self.lessons
+            if other.course in self.sharing(course) and other.course.wrong_key != "boomstream"
+            if (watched := self.access[student, other].watched)
+        )
+
     def causes(self, student, lesson):
         """The injected causes that may keep this earned video from playing."""
         access = self.access[student, lesson]
-        if access.watched and not access.watched.cause():
+        if access.watched and not access.watched.cause() and not self.loses_shared_buyer(student, lesson):
             return set()
         causes = {lesson.video.cause()} - {None}
         if self.is_down("boomstream", lesson.course):
