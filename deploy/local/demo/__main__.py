@@ -55,7 +55,7 @@ All links, as described in docs/development/demo.md:
   at an event        {site}{show} [box-office]
                      three seats left. Maria has two tickets; the author sets up check-in in {site}/admin/events [box-office]
   at a webinar       {entrance}/student/live    live now, with a chat and the course's offer [stage]
-                     {entrance}/author/studio   its studio; "Stream from this device" replaces the clock with your camera [stage]
+                     {entrance}/author/studio   its studio, as the author sees it [stage]
   in Telegram        {sandbox}/{news}   a public channel with a post about the event [publisher]
                      {entrance}/author/posts    the calendar of posts [publisher]
   email              {mailbox}
