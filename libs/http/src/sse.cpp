@@ -39,14 +39,6 @@ std::string format_sse(const sse_event& event)
     return out;
 }
 
-std::string sse_comment(std::string_view text)
-{
-    std::string out;
-    append_field_line(out, "", text);
-    out += '\n';
-    return out;
-}
-
 bool sse_parser::parse_chunk(std::string_view bytes, const std::function<bool(const sse_event&)>& on_event)
 {
     while (!bytes.empty()) {

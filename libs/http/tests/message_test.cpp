@@ -99,7 +99,6 @@ TEST_CASE("an event is written as the standard has it")
     CHECK(format_sse({"", "", "one\ntwo\r\nthree\rfour\n"}) ==
           "data: one\ndata: two\ndata: three\ndata: four\ndata: \n\n");
     CHECK(format_sse({"1\nevent: evil", "a\r\nb", ""}) == "id: 1 event: evil\nevent: a  b\ndata: \n\n");
-    CHECK(sse_comment("still here") == ": still here\n\n");
 }
 
 TEST_CASE("events are read back the same however they are cut")
@@ -114,7 +113,7 @@ TEST_CASE("events are read back the same however they are cut")
         for (unsigned n = random() % 40; n > 0; --n)
             event.data += "ab \n:я{}"[random() % 8];
         sent.push_back(event);
-        text += format_sse(event) + (i % 7 ? "" : sse_comment());
+        text += format_sse(event) + (i % 7 ? "" : ": \n\n");
     }
     for (const std::size_t chunk : {1U, 2U, 3U, 7U, 100U, 100'000U}) {
         sse_parser parser;

@@ -102,7 +102,6 @@ public:
     const person* find_person(std::int64_t id) const;
     const person& add_person(
         std::int64_t id, std::string first_name, std::string last_name, std::string email);
-    std::int64_t next_student() { return next_student_; }
 
     struct student_request
     {

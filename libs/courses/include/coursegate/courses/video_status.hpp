@@ -20,7 +20,6 @@ BOOST_DESCRIBE_ENUM(video_status, not_checked, ready, processing, missing, not_i
 
 std::string_view to_string(video_status status);        // as stored, and in the API
 video_status parse_video_status(std::string_view name); // not_checked for a name of a later version
-std::string_view label_of(video_status status);         // translatable
 
 constexpr video_status fallback_of(video_status)
 {

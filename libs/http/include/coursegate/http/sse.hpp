@@ -19,10 +19,6 @@ struct sse_event
 // become spaces; those in `data` survive, as \n.
 std::string format_sse(const sse_event& event);
 
-// A line readers ignore: keeps proxies from closing a quiet stream and finds out whether the reader is still
-// there.
-std::string sse_comment(std::string_view text = {});
-
 // Takes the stream in chunks of any size and gives whole events.
 class sse_parser
 {
