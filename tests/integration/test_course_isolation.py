@@ -90,9 +90,9 @@ def hanging_calls(world):
 
 
 def server_errors(world):
-    add_fault(world, kind="status_500")
+    hits = add_fault(world, kind="status_500")
     request_reads(world, 10)
-    eventually(60, "a circuit opens", lambda: world.metric("stepik-sync", "coursegate_upstream_circuit") == 2)
+    eventually(60, "a dozen calls have failed", lambda: hits() >= 12)
     yield
 
 

@@ -398,6 +398,7 @@ LONG_HISTORIES = {
         """,
     ),
     "failing-page": ("A", "toggle_unlock_on_review A\narchive B\nfail stepik failing_page\nsolve ann A2 all"),
+    "failing-page-of-a-copy": ("B", "copy_course B\nfail stepik failing_page\nsolve bob A2 all\nsolve bob C2 all"),
     "late-call-fails": (
         "B",
         """

@@ -111,9 +111,10 @@ stepik_client::~stepik_client() = default;
 
 http::client_settings stepik_client::http_client_settings()
 {
-    http::client_settings s;
-    s.circuit_after = 12;
-    return s;
+    http::client_settings out;
+    out.responses_open_circuit = false;
+    out.circuit_after = 12; // more than the attempts at one page that hangs
+    return out;
 }
 
 std::string stepik_client::upstream_of(caller on_behalf_of) const
@@ -267,8 +268,6 @@ async::task<base::result<stepik_client::raw_response>> stepik_client::send(calle
     request.deadline = settings_.deadline;
     request.max_response_bytes = settings_.max_response_bytes;
     request.upstream = upstream_of(on_behalf_of);
-    if (path.starts_with("/api/step-sources")) // its errors must not open the circuit of the sweeps
-        request.upstream = "stepik-step-sources";
     auto reply = co_await web_.send(std::move(request));
     if (!reply.has_value()) {
         const bool is_wrong =

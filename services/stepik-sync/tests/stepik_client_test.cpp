@@ -98,6 +98,17 @@ TEST_CASE_METHOD(fixture, "a page of grades costs a token once and then one call
     CHECK(stub.total_calls() == 3);
 }
 
+TEST_CASE_METHOD(fixture, "a page that keeps failing does not keep a student's row from being read")
+{
+    constexpr int failures = 30;
+    client = std::make_unique<stepik_client>(
+        loop.get_executor(), *web, budget, stepik_client::settings{.url = stub.url(), .max_attempts = 1});
+    stub.overrides["/api/course-grades"].assign(failures, stub_stepik::error_response(500, "broken"));
+    for (int i = 0; i < failures; ++i)
+        CHECK(fetch_grades_page().error().code == stepik_errc::server_error);
+    CHECK(testkit::run(loop, [this]() { return client->fetch_student_grades(app, 900000101); }).has_value());
+}
+
 TEST_CASE_METHOD(fixture, "one student's row is requested with urgent priority")
 {
     const auto response =

@@ -160,7 +160,6 @@ TEST_CASE_METHOD(structure_world, "losing sight of a lesson's steps does not mak
 
 TEST_CASE_METHOD(structure_world, "a failed sync is retried after a backoff")
 {
-    // Not a 502: those would open the circuit, and the retry would not reach Stepik.
     stub.overrides["/api/units"].assign(10, http::response::html(200, "not JSON"));
     run_schedule_tick();
     deliver_work();

@@ -61,15 +61,12 @@ class History:
         if known is actions.WITHIN_A_DAY:
             self.school.catch_up()
         steps, deadline = list(DEADLINE_STEPS), None
-        # A failing page opens the circuit for ten real seconds, which take many steps. The lookups that it has refused
-        # need another minute. test_a_cause_is_shown_within_five_real_minutes holds this fault to the true deadline.
-        overtime_step = 5 if self.school.faults["stepik"] == "failing_page" else 0
         while mismatches := verdict.mismatches():
             if not steps and time.monotonic() > (deadline := deadline or time.monotonic() + REAL_SECONDS):
                 raise Failed("\n".join(mismatches))
             if verdict.has_asked_for_help:  # the repair has 20 seconds, which the next step of the clock would take
                 self.school.wait_until_idle()
-            self.school.advance(steps.pop(0) if steps else overtime_step)
+            self.school.advance(steps.pop(0) if steps else 0)
         self.school.remember(verdict.playing)
 
     def replay(self, text):

@@ -85,8 +85,8 @@ public:
         bool registers_secrets = true;
     };
 
-    // The HTTP client's settings. Its circuit breaker must stay closed during the search for one broken
-    // object in a batch of a hundred, which causes up to eleven errors in a row.
+    // The HTTP client's settings. Only a Stepik that does not respond opens the circuit, because one page or object can
+    // return 500 for days while a student's own row is readable. The budget limits the calls that fail.
     static http::client_settings http_client_settings();
 
     // `web`, `budget` and `gate` must outlive the client. Used on one executor. With a gate, calls reach the budget
