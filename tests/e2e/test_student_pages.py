@@ -64,6 +64,9 @@ def school():
         webinar = add_live_show(school, title="Вебинар: объектно-ориентированное программирование", capacity=1)
         box_office.buy(school, owner, webinar)
         go_live(school, webinar)
+        # With only one stream, /live redirects to it.
+        streams = "select from stage.live_guests where user_id = %s"
+        eventually(60, "the owner may watch two streams", lambda: len(world.sql(streams, school.student["id"])) == 2)
         school.tonight = box_office.add_show(school, title="Вечер живого кода с разбором ваших проектов", hours=5)
         box_office.buy(school, owner, school.tonight)
         school.unlinked_paths += [
