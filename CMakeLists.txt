@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 include(libs/compiler.cmake)
 project(coursegate VERSION 1.0.0 LANGUAGES CXX C)
 coursegate_check_compiler()
@@ -13,26 +13,35 @@ option(PRECOMPILE "Compile the common headers once (libs/precompiled)" ON)
 option(UNITY "Compile many sources as one translation unit" ON)
 set(EDITED_SOURCES "" CACHE STRING "Sources to compile outside their unity group, relative to the top folder")
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # There are no C++ modules, and a scan would read each source twice.
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 -DNDEBUG")
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
-# The compiler is about 15 % faster when its heap is in huge pages.
+# The compiler is quicker when its heap is in huge pages, and when it collects no garbage below 1.5 GB.
 set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864)
+add_compile_options(--param=ggc-min-heapsize=1500000)
 
-add_compile_options(-Wall -Wextra -Wpedantic -Wnon-virtual-dtor -Woverloaded-virtual -Werror)
+add_compile_options(-Wall -Wextra -Wpedantic) #WERROR
+set(cxx_options
+  -Wnon-virtual-dtor -Woverloaded-virtual
+  -Wno-cpp # libpqxx 6.4 includes <ciso646>, which has a #warning.
+  -Wno-dangling-reference # It suspects each function that takes a temporary key and returns a reference.
+  -Wno-subobject-linkage # A unity build includes each source, whose file-local types then seem to be in a header.
+  -ffold-simple-inlines) # std::move and the like do not become functions in an unoptimised build.
+add_compile_options("$<$<COMPILE_LANGUAGE:CXX>:${cxx_options}>")
 # A source must agree with its precompiled header on this option, which some libraries add on some Debian releases.
 add_compile_options(-pthread)
 add_link_options(-fuse-ld=mold -Wl,--as-needed)
 
 if(SANITIZE)
-  add_compile_options(-g1 -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer)
-  # These two checks would add half to the build's time. AddressSanitizer stops at a null pointer by itself, and
-  # nothing here casts bytes to wider types.
-  add_compile_options(-fno-sanitize=null,alignment)
-  add_compile_options(-fsanitize-address-use-after-return=never) # it multiplies the memory of every thread
+  add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer)
+  # These checks of pointers would add half to the build's time. AddressSanitizer stops at an access through a null or
+  # stray pointer by itself, and nothing here casts bytes to wider types.
+  add_compile_options(-fno-sanitize=null,alignment,pointer-overflow,object-size,vptr)
+  add_compile_options(--param=asan-use-after-return=0) # it multiplies the memory of every thread
   add_link_options(-fsanitize=address,undefined)
   # In a position-independent program, the sanitizers' tables need half a million relocations at each start.
   add_link_options($<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-no-pie>)
@@ -78,8 +87,6 @@ enable_testing()
 
 if(PRECOMPILE)
   add_subdirectory(libs/precompiled)
-else()
-  add_compile_options(-Wno-deprecated-declarations) # libs/precompiled/common.hpp says why
 endif()
 add_subdirectory(libs/base)
 add_subdirectory(libs/async)

@@ -1,19 +1,11 @@
-# Selects clang 19 unless the caller has chosen a compiler. Include this file before project().
-set(install_hint "On Debian 12 or 13, run `deploy/local/install build build-tests`, which installs all that the build needs.")
-
-if(NOT CMAKE_CXX_COMPILER AND NOT DEFINED ENV{CXX})
-  find_program(CMAKE_CXX_COMPILER NAMES clang++-19 clang++)
-  find_program(CMAKE_C_COMPILER NAMES clang-19 clang)
-  if(NOT CMAKE_CXX_COMPILER)
-    message(FATAL_ERROR "Coursegate is built with clang 19, which was not found. ${install_hint}")
-  endif()
-endif()
+# What the build needs from the machine.
+set(install_hint "On Debian 12 or 13, run `deploy/local/install build build-tests`, which installs the libraries.")
 
 function(coursegate_check_compiler)
-  if(NOT CMAKE_CXX_COMPILER_ID STREQUAL Clang OR CMAKE_CXX_COMPILER_VERSION VERSION_LESS 19)
-    message(FATAL_ERROR "Coursegate needs clang 19 or later, but ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_ID} "
-      "${CMAKE_CXX_COMPILER_VERSION}. Other compilers are untested, and g++ 12 miscompiles some co_await statements. "
-      "${install_hint} Then unset CXX, delete ${CMAKE_BINARY_DIR} and configure again.")
+  if(NOT CMAKE_CXX_COMPILER_ID STREQUAL GNU OR CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+    message(FATAL_ERROR "Coursegate needs GCC 16 or later, but ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_ID} "
+      "${CMAKE_CXX_COMPILER_VERSION}. Put its g++ first in PATH or name it in CXX, delete ${CMAKE_BINARY_DIR}, "
+      "and configure again.")
   endif()
 endfunction()
 

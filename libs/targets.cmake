@@ -6,6 +6,13 @@
 # A module's tests also have the label module/<name>. Database and broker tests enable only their own module, and
 # those that their folder lists in the variable test_modules (`all` for every one).
 
+# coursegate_add_data_source(TARGET FILE) adds a generated source that holds only data. The precompiled header would
+# cost it more than it saves.
+function(coursegate_add_data_source target source)
+  target_sources(${target} PRIVATE ${source})
+  set_source_files_properties(${source} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+endfunction()
+
 # coursegate_add_test(NAME LABEL COST COMMAND…). CTest starts the tests with the highest cost first.
 function(coursegate_add_test name label cost)
   add_test(NAME ${label}/${name} COMMAND ${ARGN} --reporter compact WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
@@ -28,8 +35,7 @@ function(coursegate_test_program target label)
   list(JOIN modules "" module_tags)
   set(source ${CMAKE_CURRENT_BINARY_DIR}/${target}.modules.cpp)
   file(CONFIGURE OUTPUT ${source} CONTENT "extern const char* const coursegate_module_tags = \"${module_tags}\";\n")
-  set_source_files_properties(${source} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
-  target_sources(${target} PRIVATE ${source})
+  coursegate_add_data_source(${target} ${source})
 
   list(LENGTH ARGN size)
   math(EXPR last_shard "${size} / 25")
@@ -67,7 +73,7 @@ endfunction()
 function(coursegate_use_precompiled target header)
   if(PRECOMPILE)
     target_precompile_headers(${target} REUSE_FROM precompiled_${header})
-    target_link_libraries(${target} PRIVATE precompiled_${header}_code)
+    target_link_libraries(${target} PRIVATE precompiled_${header})
   endif()
 endfunction()
 
@@ -122,7 +128,7 @@ function(coursegate_embed_pages target)
     DEPENDS ${page_files} ${embed}
     COMMENT "Embedding the pages of ${target}"
     VERBATIM)
-  target_sources(${target} PRIVATE ${embedded})
+  coursegate_add_data_source(${target} ${embedded})
 endfunction()
 
 # coursegate_service(stepik-sync LIBS coursegate_runtime … TEST … ASSETS …): everything but main.cpp is a library that

@@ -11,4 +11,4 @@ add_custom_command(
   DEPENDS ${schemas} titles.cmake
   COMMENT "Collecting the titles of events"
   VERBATIM)
-target_sources(coursegate_events PRIVATE ${titles})
+coursegate_add_data_source(coursegate_events ${titles})

@@ -20,5 +20,5 @@ add_custom_command(
 set(test_modules all)
 coursegate_lib(slices PUBLIC coursegate_base coursegate_db coursegate_amqp
   PRIVATE coursegate_log nlohmann_json::nlohmann_json fmt::fmt OpenSSL::Crypto)
-target_sources(coursegate_slices PRIVATE ${embedded})
+coursegate_add_data_source(coursegate_slices ${embedded})
 target_compile_definitions(coursegate_slices PRIVATE COURSEGATE_VERSION="${PROJECT_VERSION}")

@@ -42,4 +42,4 @@ add_custom_command(
   DEPENDS ${catalogues} embed.cmake
   COMMENT "Embedding the texts"
   VERBATIM)
-target_sources(coursegate_texts PRIVATE ${embedded})
+coursegate_add_data_source(coursegate_texts ${embedded})

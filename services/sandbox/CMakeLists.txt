@@ -14,4 +14,4 @@ add_custom_command(
     -D FOLDER=${CMAKE_CURRENT_SOURCE_DIR} "-D FILES=${embedded_files}" -P ${CMAKE_CURRENT_SOURCE_DIR}/embed.cmake
   DEPENDS ${embedded_paths} embed.cmake
   VERBATIM)
-target_sources(sandbox-lib PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/embedded.cpp)
+coursegate_add_data_source(sandbox-lib ${CMAKE_CURRENT_BINARY_DIR}/embedded.cpp)

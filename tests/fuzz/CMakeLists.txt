@@ -1,10 +1,11 @@
 # Fuzz targets (libFuzzer): one program per parser of untrusted input. A project of its own, because the parsers are
 # instrumented for coverage; tests/fuzz/run builds and runs them.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(coursegate-fuzz LANGUAGES CXX)
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # There are no C++ modules, and a scan would read each source twice.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 find_package(OpenSSL REQUIRED)
 find_package(Boost 1.81 REQUIRED CONFIG)
