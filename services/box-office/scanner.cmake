@@ -2,8 +2,8 @@
 # @noble/ed25519 checks signatures. Sets `scanner_files` to the files that could be fetched.
 include(${CMAKE_CURRENT_LIST_DIR}/../../libs/npm.cmake)
 
-set(zxing_version 3.1.8)
-set(zxing_sha256 065e4b2a8130ea520428ca08510ca8ef48acb84d7900a64cfc1cf3909ed3695a)
+set(zxing_version 3.1.9)
+set(zxing_sha256 4f273385f024311f47ea4a183a13fc1fef21fac6fdca975c783353e6514fcb3c)
 set(zxing ${CMAKE_CURRENT_BINARY_DIR}/zxing-${zxing_version})
 if(NOT EXISTS ${zxing}/zxing.js)
   coursegate_fetch_npm(zxing-wasm ${zxing_version} ${zxing_sha256} ${zxing} "only Chrome on Android will film tickets"
@@ -17,8 +17,8 @@ if(NOT EXISTS ${zxing}/zxing.js)
   endif()
 endif()
 
-set(noble_version 3.2.0)
-set(noble_sha256 aaae5d6bc1aa92b798dc2017f2ff1f834f6d8a1e339fdc3e08915ec336006bd8)
+set(noble_version 3.3.0)
+set(noble_sha256 51dbeeb0f4fd4dfdfa3e8054a4e413f223d38e95bc7c174191852e32d9bdf1b9)
 set(noble ${CMAKE_CURRENT_BINARY_DIR}/noble-${noble_version})
 if(NOT EXISTS ${noble}/ed25519.js)
   coursegate_fetch_npm(@noble/ed25519 ${noble_version} ${noble_sha256} ${noble} "older phones will not check tickets"

@@ -69,8 +69,7 @@ class Browser {
       const response = await fetch(url, { redirect: 'manual', method: form ? 'POST' : 'GET',
         body: form && new URLSearchParams(form),
         headers: { Accept: 'text/html', 'Accept-Language': 'en', Cookie: [...jar].map((c) => c.join('=')).join('; ') } });
-      // Debian's Node 18 has no getSetCookie(), and joins the cookies by commas. The comma of a date has no name= behind it.
-      for (const line of response.headers.get('set-cookie')?.split(/, (?=[^ ;,]+=)/) ?? []) {
+      for (const line of response.headers.getSetCookie()) {
         const [, name, value] = /^([^=]+)=([^;]*)/.exec(line);
         if (value === '') jar.delete(name);
         else jar.set(name, value);

@@ -234,8 +234,8 @@ try {
     await checkPage(frame, 'dashboard');
 
     // Passed, "Refresh progress" by Telegram's main button, and open without anybody touching it.
-    let release; // live updates are held until the press: an unlocked video would take the main button
-    const released = new Promise((resolve) => { release = resolve; });
+    // Live updates are held until the press, because an unlocked video would take the main button.
+    const { promise: released, resolve: release } = Promise.withResolvers();
     await page.route('**/app/parts/dashboard', (route) => released.then(() => route.continue()));
     await passOnStepik(student);
     await mainButton.getByText('Refresh progress').waitFor();

@@ -2,7 +2,8 @@
 // Each request becomes a line of TypeScript, so the compiler finds unknown, missing and mistyped fields at any depth.
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import ts from 'typescript';
+import { createFileSystemLayer } from 'typescript/fs';
+import { API, flattenDiagnosticMessage, ModuleKind } from 'typescript/sync';
 
 const lines = [
   'import type { ApiMethods } from "@grammyjs/types";',
@@ -12,16 +13,17 @@ const lines = [
   ...JSON.parse(await text(process.stdin))
     .map(sent => `request(${JSON.stringify(sent.method)})(${JSON.stringify(sent.arguments)});`),
 ];
-const source = lines.join('\n');
 
 // The file exists only in memory. Its name tells the compiler where node_modules is.
 const name = fileURLToPath(new URL('telegram_requests.mts', import.meta.url));
-const options = { strict: true, skipLibCheck: true, types: [], lib: ['lib.es2020.d.ts'], module: ts.ModuleKind.NodeNext };
-const host = ts.createCompilerHost(options);
-host.readFile = path => path === name ? source : ts.sys.readFile(path);
+const compilerOptions = { strict: true, skipLibCheck: true, types: [], lib: ['lib.es2020.d.ts'], module: ModuleKind.NodeNext };
+using compiler = new API();
+const [program] = compiler.createSnapshot({
+  fileSystem: createFileSystemLayer([[name, lines.join('\n')]]),
+  createPrograms: [{ rootFiles: [name], compilerOptions }],
+}).operation.createdPrograms;
 
-const problems = ts.getPreEmitDiagnostics(ts.createProgram([name], options, host)).map(problem => {
-  const line = lines[source.slice(0, problem.start ?? 0).split('\n').length - 1];
-  return `${ts.flattenDiagnosticMessageText(problem.messageText, '\n')}\n  in ${line}`;
-});
-console.log(JSON.stringify(problems));
+const problems = [...program.getProgramDiagnostics(), ...program.getGlobalDiagnostics(),
+  ...program.getSyntacticDiagnostics(), ...program.getSemanticDiagnostics()];
+console.log(JSON.stringify(problems.map(problem =>
+  `${flattenDiagnosticMessage(problem, '\n')}\n  in ${lines[problem.startPosition?.line ?? 0]}`)));

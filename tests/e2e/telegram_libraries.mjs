@@ -1,5 +1,4 @@
 // telegram_libraries.mjs SANDBOX: the bots of tests/integration/test_client_libraries.py, one per library.
-import { webcrypto } from 'node:crypto';
 import assert from 'node:assert/strict';
 import { gunzipSync } from 'node:zlib';
 import { autoRetry } from '@grammyjs/auto-retry';
@@ -7,8 +6,6 @@ import { Api as GrammyApi, Bot as GrammyBot, InputFile as GrammyFile } from 'gra
 import { Bot as ApiBot, InputFile as ApiFile } from 'node-telegram-bot-api';
 import { Telegraf } from 'telegraf';
 import { checkChannels } from './telegram_channels.mjs';
-
-globalThis.crypto ??= webcrypto; // node-telegram-bot-api expects it, and Node 18 has none
 
 const [sandbox] = process.argv.slice(2);
 const bytes = Buffer.from('%PDF-1.4 an invoice');

@@ -144,7 +144,7 @@ class Graduation:
             )
         )
         done = subprocess.run(
-            ["/usr/bin/node", ROOT / "tests/e2e/badge_validator.mjs"],
+            ["node", ROOT / "tests/e2e/badge_validator.mjs"],
             input=json.dumps(certificates),
             capture_output=True,
             text=True,
