@@ -124,8 +124,8 @@ async::task<void> connection::serve()
             break;
         if (!current->refusal)
             co_await handle_request(current);
-        if (current->finished && current->admitted.held)
-        { // a slow reader of the response must not hold the body's memory reservation
+        if (current->finished && current->admitted.held) {
+            // A slow reader of the response must not hold the body's memory reservation.
             current->admitted.held = nullptr;
             std::string().swap(current->request.body);
         }

@@ -347,8 +347,8 @@ async::task<payment_response> yookassa::create_payment(
         out.is_mode_outdated = fields::json_text(reply.body, "parameter") == "receipt";
         out.transition = payment_trigger::refused;
     }
-    if (request.saves_method && reply.status == 403)
-    { // a live shop needs its manager's approval for recurring payments
+    if (request.saves_method && reply.status == 403) {
+        // A live shop needs its manager's approval for recurring payments.
         out.is_renewal_rejected = true;
         out.detail = "renewal_unavailable";
         out.last_error.clear();

@@ -138,8 +138,8 @@ async::task<bool> payment_worker::poll_payment_now(const base::uuid& payment_id)
 {
     auto claimed =
         co_await db_.transact([&](db::transaction& tx) { return claim_payment(tx, keys_, payment_id); });
-    if (!claimed)
-    { // a worker is already asking, after the provider's webhook: its response comes in a moment
+    if (!claimed) {
+        // A worker is already asking, after the provider's webhook: its response comes in a moment.
         co_await async::sleep_for(400ms);
         co_return false;
     }

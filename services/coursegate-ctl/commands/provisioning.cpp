@@ -145,8 +145,8 @@ std::string prometheus_targets(const setting_values& all)
         if (const auto port = all.find("ADMIN_PORT_" + daemon_setting_suffix(name)); port != all.end())
             targets.push_back({{"targets", nlohmann::json::array({"127.0.0.1:" + port->second})},
                 {"labels", {{"daemon", daemon_of_instance(name)}}}});
-    if (const auto site = all.find("APP_URL"); site != all.end())
-    { // the blackbox exporter requests it as a browser does
+    if (const auto site = all.find("APP_URL"); site != all.end()) {
+        // The blackbox exporter requests it as a browser does.
         const auto page = site->second + "/login";
         targets.push_back({{"targets", nlohmann::json::array({"127.0.0.1:9115"})},
             {"labels", {{"job", "site"}, {"instance", page}, {"__metrics_path__", "/probe"},

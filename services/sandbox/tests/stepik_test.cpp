@@ -164,10 +164,11 @@ TEST_CASE("the recorded student's response over HTTP is the recorded response")
 TEST_CASE("objects have the recorded fields in the recorded order")
 {
     sandbox_fixture sandbox;
-    for (const auto& [path, name, list] : std::vector<std::tuple<std::string, const char*, std::string>>{
-             {"/api/courses/247644", "course", "courses"}, {"/api/sections/561993", "section", "sections"},
-             {"/api/units/1881160", "unit", "units"}, {"/api/lessons/1852228", "lesson", "lessons"},
-             {"/api/steps/7679036", "step", "steps"}, {"/api/users/900000101", "user", "users"}})
+    for (const auto& [path, name, list] :
+        std::vector<std::tuple<std::string, const char*, std::string>>{
+            {"/api/courses/247644", "course", "courses"}, {"/api/sections/561993", "section", "sections"},
+            {"/api/units/1881160", "unit", "units"}, {"/api/lessons/1852228", "lesson", "lessons"},
+            {"/api/steps/7679036", "step", "steps"}, {"/api/users/900000101", "user", "users"}})
     {
         const auto response = sandbox.get_from_stepik(path);
         INFO(path);

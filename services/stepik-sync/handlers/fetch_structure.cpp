@@ -137,8 +137,8 @@ async::task<base::result<structure_facts>> fetch_course_structure(
         co_return steps.error();
     fill_steps(lessons, steps->items);
 
-    if (course.review_summary)
-    { // a rating that can't be read must not delay the structure: the last one stays
+    if (course.review_summary) {
+        // A rating that can't be read must not delay the structure: the last one stays.
         const auto rating = co_await stepik.fetch_rating(app, *course.review_summary);
         if (rating.has_value() && !rating->items.empty())
             out.rating = {rating->items.front().average, rating->items.front().reviews};

@@ -492,8 +492,8 @@ TEST_CASE("notifications that an author causes for non-students have a daily lim
                                     : "array_remove('{news,lessons,expiry}', '" + topic + "'::text)"));
 
     if (kind == "offer")
-        for (const auto* deduplication_key : {"gift/1", "gift/2"})
-        { // a non-student is notified of a course once
+        for (const auto* deduplication_key : {"gift/1", "gift/2"}) {
+            // A non-student is notified of a course once.
             auto n = fixture.make_event(deduplication_key);
             n.sender_course_id = 5;
             fixture.request_notification(n);

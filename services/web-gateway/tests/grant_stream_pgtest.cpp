@@ -199,8 +199,8 @@ TEST_CASE("a stream from before a database restore receives new events")
         co_await stream.open("/v1/grants/stream", with_token + "Last-Event-ID: 900000000000.7\r\n");
         auto received = co_await stream.next_event(100ms);
         CHECK_FALSE(received);
-        for (int lesson = 1; !received && lesson <= 20; ++lesson)
-        { // the stream may not have found the log's end yet
+        for (int lesson = 1; !received && lesson <= 20; ++lesson) {
+            // The stream may not have found the log's end yet.
             co_await append_event(gateway, pass_event_of(5, lesson));
             received = co_await stream.next_event(1s);
         }

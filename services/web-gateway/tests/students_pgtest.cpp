@@ -201,11 +201,12 @@ TEST_CASE("a student is created once, with a code that is shown once")
         school.gateway.query_value("select created_by from accounts.users where email = 'boris@example.net'")
             .starts_with("user/"));
 
-    for (const auto& [wrong, sentence] : std::map<fields, std::string>{
-             {new_student_form(school.emil, "boris@example.net"), "Email: already in use."},
-             {new_student_form(school.emil, "no address"), "The email address must contain an @"},
-             {new_student_form(school.emil, "d@example.net", "12"), "A Boomstream code must have 9 digits"},
-             {new_student_form(school.emil, "d@example.net", "", "901"), "Stepik ID: already in use."}})
+    for (const auto& [wrong, sentence] :
+        std::map<fields, std::string>{
+            {new_student_form(school.emil, "boris@example.net"), "Email: already in use."},
+            {new_student_form(school.emil, "no address"), "The email address must contain an @"},
+            {new_student_form(school.emil, "d@example.net", "12"), "A Boomstream code must have 9 digits"},
+            {new_student_form(school.emil, "d@example.net", "", "901"), "Stepik ID: already in use."}})
     {
         const auto page = school.emil.post("/admin/students", wrong);
         CHECK(page.status == 422);

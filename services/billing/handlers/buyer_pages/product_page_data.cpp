@@ -245,8 +245,8 @@ void add_order_form(nlohmann::json& data, const site::page_translator& tr, const
     data["asks_name"] = view.product.event_starts_at && viewer.first_name.empty() && viewer.last_name.empty();
     data["full_name"] = checkout.full_name.value_or("");
     data["wants_offers"] = checkout.wants_offers;
-    if (view.subscribed)
-    { // a subscriber whose payment has failed may buy again, which replaces the subscription
+    if (view.subscribed) {
+        // A subscriber whose payment has failed may buy again, which replaces the subscription.
         data["subscription"] = subscription_json(tr, *view.subscribed);
         data["is_owned"] = view.is_owned || !view.subscribed->unpaid_order_id;
     }
@@ -342,8 +342,8 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
 
     add_quantity_links(data, view, checkout);
     add_payment_options(data, tr, view, checkout);
-    if (view.payment_options.empty() && !view.is_off_sale)
-    { // in the Mini App: the site may take what Telegram doesn't allow
+    if (view.payment_options.empty() && !view.is_off_sale) {
+        // In the Mini App: the site may take what Telegram doesn't allow.
         const auto* price = preferred_price(view.product.prices, viewer);
         data["price"] = price ? format_money(*price, tr.language()) : std::string();
         data["on_site"] =

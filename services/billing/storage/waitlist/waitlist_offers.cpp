@@ -164,8 +164,8 @@ bool offer_next_seat(db::transaction& tx)
     const auto placed = place_order(tx, input);
     if (placed.refusal == order_error::sold_out) // late money or a gift has just taken the seats
         return false;
-    if (placed.refusal == order_error::not_on_sale)
-    { // a listing has ended, and its product has not followed yet
+    if (placed.refusal == order_error::not_on_sale) {
+        // A listing has ended, and its product has not followed yet.
         leave_waitlist(tx, input.product_id, input.user_id);
         notify_waitlist_closed(tx, row);
         return true;

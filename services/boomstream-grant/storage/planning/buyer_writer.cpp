@@ -85,8 +85,8 @@ constexpr db::statement insert_buyers{"access.insert_buyers", R"(
 } // namespace
 
 buyer_writer::buyer_writer()
-    : updates{drop_buyers, reopen_buyers, close_buyers, reschedule_buyers, change_buyer_courses,
-          update_expiries},
+    : updates{
+          drop_buyers, reopen_buyers, close_buyers, reschedule_buyers, change_buyer_courses, update_expiries},
       inserts{insert_buyers}
 {}
 

@@ -44,8 +44,8 @@ void reconcile_order(db::transaction& tx, const base::keyring& keys, const base:
     for (const auto& row : tx.exec(call_reconcile_order, order_id)) {
         auto ticket = find_ticket(tx, db::get<base::uuid>(row, "changed")).value();
         const auto change = db::get<ticket_change>(row, "what");
-        if (change == ticket_change::returned && ticket.is_cancelled)
-        { // attendees know of the cancellation, and billing notifies them of the refund
+        if (change == ticket_change::returned && ticket.is_cancelled) {
+            // Attendees know of the cancellation, and billing notifies them of the refund.
             if (!std::exchange(has_published_return, true))
                 publish_goods_returned(tx, ticket.course_id);
         }

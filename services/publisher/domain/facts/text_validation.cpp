@@ -196,8 +196,8 @@ std::vector<letter_run> split_letter_runs(std::u32string_view text)
     std::u32string gap = U" ";
     for (std::size_t i = 0; i < text.size(); ++i) {
         const auto is_regional_indicator = [](char32_t c) { return c >= U'🇦' && c <= U'🇿'; };
-        if (is_regional_indicator(text[i]) && is_regional_indicator(text[i + 1]))
-        { // a pair is drawn as a flag; a single one looks like a letter
+        if (is_regional_indicator(text[i]) && is_regional_indicator(text[i + 1])) {
+            // A pair is drawn as a flag; a single one looks like a letter.
             gap += text[i++];
             continue;
         }
@@ -206,8 +206,8 @@ std::vector<letter_run> split_letter_runs(std::u32string_view text)
         const bool is_case_boundary =
             i > 0 && input::general_category(text[i]) == "Lu" && input::general_category(text[i - 1]) == "Ll";
         for (const auto character : input::fold_letter(text[i])) {
-            if ((!input::is_letter(character) || character == U'ʼ') && !is_placeholder_marker(character))
-            { // Unicode classes the Ukrainian apostrophe as a letter
+            if ((!input::is_letter(character) || character == U'ʼ') && !is_placeholder_marker(character)) {
+                // Unicode classes the Ukrainian apostrophe as a letter.
                 gap += character == U'。' ? U'.' : character;
                 continue;
             }

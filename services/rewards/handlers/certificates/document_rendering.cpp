@@ -232,8 +232,8 @@ std::string render_certificate_pdf(const texts::catalogue& translations, const c
     const std::string& site_url, std::string_view signature_png)
 {
     auto labels = localize_document_labels(translations, document, site_url);
-    if (document.code.empty())
-    { // a file can be passed on, so the author's preview must not pass for a certificate
+    if (document.code.empty()) {
+        // A file can be passed on, so the author's preview must not pass for a certificate.
         labels.heading = translations.text(document.language, msg("SAMPLE"), {});
         labels.qr_label = translations.text(document.language, msg("Sample only, not valid"), {});
     }

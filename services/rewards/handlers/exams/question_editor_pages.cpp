@@ -121,9 +121,9 @@ async::task<http::response> handle_save_question(
     if (!error.empty())
         co_return co_await render_question_form(ctx, request, viewer, error);
     co_return http::response::redirect(
-        path + (wants_another ? "/new-question?saved=1&kind=" +
-                                    std::string(base::api_name_of(
-                                        submitted.is_multiple_choice() ? question_kind::one : submitted.kind))
+        path + (wants_another                       ? "/new-question?saved=1&kind=" +
+                                                          std::string(base::api_name_of(
+                                                              submitted.is_multiple_choice() ? question_kind::one : submitted.kind))
                    : submitted.question_id.is_nil() ? "?added=1"
                                                     : "#q" + base::to_string(submitted.question_id)));
 }

@@ -120,8 +120,8 @@ async::task<http::response> change_settings(gateway& app, http::request& request
     require_can_edit(viewer, desired.id);
     auto submitted = submitted_form(request);
     desired.title = validate_line(submitted.text("title"), "title", 200);
-    if (const auto seconds = submitted.text_if_sent("sweep_interval_seconds"))
-    { // only an administrator's form has it
+    if (const auto seconds = submitted.text_if_sent("sweep_interval_seconds")) {
+        // Only an administrator's form has it.
         desired.sweep_interval_seconds.emplace();
         if (!seconds->empty())
             *desired.sweep_interval_seconds =

@@ -389,8 +389,8 @@ async::task<http::response> preview_media_changes(
         import_plan.students_switching = count_video_holders(tx, course_id, loss.replaced);
     });
     auto at_boomstream = co_await fetch_used_subscriptions(app, view, import_plan.plan.to_write);
-    if (view.api_key && !subscriptions_exposed_by(view.media, import_plan.plan).empty())
-    { // only that warning needs the types
+    if (view.api_key && !subscriptions_exposed_by(view.media, import_plan.plan).empty()) {
+        // Only that warning needs the types.
         const auto all = co_await app.checks.boomstream.list_subscriptions(*view.api_key);
         for (const auto& listed : all.subscriptions)
             if (at_boomstream.subscriptions.contains(listed.code))

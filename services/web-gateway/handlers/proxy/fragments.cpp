@@ -83,8 +83,8 @@ async::task<void> expand_includes(gateway& app, http::request& request, const vi
             position = part ? position + part->body.size() : end;
         }
     }
-    catch (const std::runtime_error& failure)
-    { // down, slow or broken: the page waits for no further fragment
+    catch (const std::runtime_error& failure) {
+        // Down, slow or broken: the page waits for no further fragment.
         if (async::is_cancellation(failure))
             throw;
         request.log.warning("rendering a page without an included fragment", {{"detail", failure.what()}});

@@ -21,15 +21,9 @@ namespace coursegate::events {
 
 template <class E>
 concept event = requires(const E& payload) {
-    {
-        E::type
-    } -> std::convertible_to<std::string_view>;
-    {
-        E::version
-    } -> std::convertible_to<int>;
-    {
-        payload.subject()
-    } -> std::convertible_to<std::string>;
+    { E::type } -> std::convertible_to<std::string_view>;
+    { E::version } -> std::convertible_to<int>;
+    { payload.subject() } -> std::convertible_to<std::string>;
 };
 
 namespace detail {
