@@ -253,7 +253,7 @@ provider_settings read_providers(runtime::environment& env, const std::string& s
         env.url("TELEGRAM_WEB_URL", "for tests: URL of Telegram Web, which may embed the Mini App in a frame",
             "https://web.telegram.org");
     // When the sandbox simulates Telegram, t.me would lead to somebody else's bot of that name.
-    const bool is_simulated = out.telegram_web_url.find("telegram.org") == std::string::npos;
+    const bool is_simulated = !out.telegram_web_url.contains("telegram.org");
     out.telegram_link_url = is_simulated ? out.telegram_web_url : "https://t.me";
     out.telegram_frame_url =
         is_simulated && telegram.issuer == out.telegram_frame_url ? out.telegram_web_url : telegram.issuer;

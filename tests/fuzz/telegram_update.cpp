@@ -17,7 +17,7 @@ void fuzz(std::string_view bytes)
             must(again.id == update.parsed.id && again.chat_id == update.parsed.chat_id &&
                      again.text == update.parsed.text && again.data == update.parsed.data,
                 "what was stored reads as what came");
-            must(update.parsed.text.find('\0') == std::string::npos, "a text can be stored");
+            must(!update.parsed.text.contains('\0'), "a text can be stored");
         }
     }
     catch (const std::invalid_argument&) {

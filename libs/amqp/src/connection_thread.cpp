@@ -88,7 +88,7 @@ async::task<void> worker::start_thread()
     }
     co_await stop_thread();
     // The broker's reply begins with the name of its code. No wait would cure a wrong password.
-    if (reason.find("ACCESS_REFUSED") != std::string::npos)
+    if (reason.contains("ACCESS_REFUSED"))
         throw base::bad_configuration(
             "AMQP_URL: " + reason +
             " Correct the login, or import coursegate-ctl definitions into the broker.");

@@ -189,7 +189,7 @@ TEST_CASE("the health check reports a broker outage and its recovery")
         proxy.set_refusing(true);
         proxy.reset_connections();
         const auto reports = [](const async::health& health) {
-            return health.detail.find("not connected") != std::string::npos;
+            return health.detail.contains("not connected");
         };
         const bool gone = co_await testkit::eventually_async(
             20s, [&] { return reports(fixture.consumer->check()) && reports(fixture.publisher->check()); });

@@ -226,7 +226,7 @@ TEST_CASE("while a dependency is down the same messages wait here, nothing count
         co_await fixture.publish(make_messages(1, 20));
         const bool paused = co_await testkit::eventually_async(20s, [&] {
             const auto now = fixture.consumer->check();
-            return !now.ok && now.detail.find("PostgreSQL is restarting") != std::string::npos;
+            return !now.ok && now.detail.contains("PostgreSQL is restarting");
         });
         CHECK(paused);
         const bool tried = co_await testkit::eventually_async(20s, [&] { return attempt_count >= 4; });
@@ -398,8 +398,8 @@ TEST_CASE("retries and dead letters are logged with the event ID and trace ID")
     const auto lines = log.lines();
     for (const auto* const message : {"message will be retried", "message dead-lettered"}) {
         INFO(message);
-        const auto line = std::find_if(lines.begin(), lines.end(),
-            [&](const std::string& l) { return l.find(message) != std::string::npos; });
+        const auto line = std::find_if(
+            lines.begin(), lines.end(), [&](const std::string& l) { return l.contains(message); });
         REQUIRE(line != lines.end());
         CHECK_THAT(*line, Catch::Contains("\"event_id\":\"" + all[0].message_id + "\"") &&
                               Catch::Contains("\"trace_id\":\"" + trace + "\"") &&

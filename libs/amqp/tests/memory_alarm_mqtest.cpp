@@ -61,10 +61,8 @@ TEST_CASE("a memory alarm shows in the health check, confirms time out, and ever
                     tasks.spawn("publish", [&fixture, again]() -> async::task<void> {
                         co_await fixture.publisher->publish(again);
                     });
-                    named = co_await testkit::eventually_async(3s, [&] {
-                        return fixture.publisher->check().detail.find("publishing blocked") !=
-                               std::string::npos;
-                    });
+                    named = co_await testkit::eventually_async(
+                        3s, [&] { return fixture.publisher->check().detail.contains("publishing blocked"); });
                     co_await tasks.close(/*cancel=*/false);
                 }
                 CHECK(named);

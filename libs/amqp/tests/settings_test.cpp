@@ -71,5 +71,5 @@ TEST_CASE("a malformed address is rejected by name and position, and the passwor
     CAPTURE(urls);
     const auto got = parse_error_of(urls);
     CHECK_THAT(got, Catch::StartsWith("AMQP_URL: " + error));
-    CHECK(got.find("hush") == std::string::npos);
+    CHECK(!got.contains("hush"));
 }

@@ -39,7 +39,7 @@ TEST_CASE("an encrypted value decrypts in its context and is not visible in the 
         CHECK(keys.decrypt(test_context, ciphertext).value().expose() == text);
         CHECK(ciphertext.size() == 1 + 4 + 12 + std::string_view(text).size() + 16);
         if (*text != 0)
-            CHECK(ciphertext.find(text) == std::string::npos);
+            CHECK(!ciphertext.contains(text));
         CHECK(ciphertext.starts_with(keys.current_key_prefix()));
     }
 }

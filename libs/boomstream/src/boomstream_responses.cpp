@@ -361,7 +361,7 @@ call_result<std::string> parse_upload_url(const raw_response& response, const re
     if (!parsed.has_value())
         return parsed.error();
     auto url = text_of(find_member(parsed->content, "UploadUrl"));
-    if (!url.starts_with("http") || url.find(secrets.api_key.expose()) != std::string::npos)
+    if (!url.starts_with("http") || url.contains(secrets.api_key.expose()))
         return make_call_error(outcome::rejected, "Boomstream response has no usable upload URL");
     return url;
 }

@@ -13,8 +13,7 @@ template <std::size_t N>
 bool contains_any(std::string_view message, const std::array<std::string_view, N>& phrases)
 {
     const auto text = base::to_lower(message);
-    return std::any_of(
-        phrases.begin(), phrases.end(), [&](auto p) { return text.find(p) != std::string::npos; });
+    return std::any_of(phrases.begin(), phrases.end(), [&](auto p) { return text.contains(p); });
 }
 
 } // namespace

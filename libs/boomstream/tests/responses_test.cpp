@@ -133,10 +133,10 @@ TEST_CASE("the API key and the code are redacted from provider messages")
                                             "next\"}");
     REQUIRE_FALSE(result.has_value());
     const auto& text = result.error().message;
-    CHECK(text.find("KEY-0123456789") == std::string::npos);
-    CHECK(text.find("012345678") == std::string::npos);
-    CHECK(text.find("012-345-678") == std::string::npos);
-    CHECK(text.find('\n') == std::string::npos);
+    CHECK(!text.contains("KEY-0123456789"));
+    CHECK(!text.contains("012345678"));
+    CHECK(!text.contains("012-345-678"));
+    CHECK(!text.contains('\n'));
 }
 
 TEST_CASE("a provider message becomes one trimmed line of at most 300 bytes")

@@ -595,9 +595,9 @@ TEST_CASE("the student sees the minutes until the next retry")
 {
     auto trail = make_trail();
     add_grant(trail, grant_state::failed).next_attempt_at = noon + 4min + 1s;
-    CHECK(explain("en", trail, stage::retrying).sentence.find("in 5 min") != std::string::npos);
+    CHECK(explain("en", trail, stage::retrying).sentence.contains("in 5 min"));
     trail.grants[0].next_attempt_at = noon - 1min;
-    CHECK(explain("en", trail, stage::retrying).sentence.find("in 1 min") != std::string::npos);
+    CHECK(explain("en", trail, stage::retrying).sentence.contains("in 1 min"));
 }
 
 TEST_CASE("the student sees the unlock date and the prerequisite lesson")
@@ -620,8 +620,7 @@ TEST_CASE("a pending grant explains that Boomstream is not responding, and claim
     trail.provider->ok = false;
     CHECK_THAT(explain("en", trail, stage::pending).sentence, Catch::Contains("waiting for a connection"));
     trail.progress->passed = true;
-    CHECK(explain("en", trail, stage::pending).sentence.find("Boomstream is not responding") !=
-          std::string::npos);
+    CHECK(explain("en", trail, stage::pending).sentence.contains("Boomstream is not responding"));
 }
 
 TEST_CASE("a title with braces is shown as it is")

@@ -37,5 +37,5 @@ TEST_CASE("there is no estimate while Stepik is unavailable")
     recent.problem = "The secret is wrong.";
     const auto e = estimate_sync(recent);
     CHECK_FALSE(e.seconds);
-    CHECK(e.note.find("The secret is wrong.") != std::string::npos);
+    CHECK(e.note.contains("The secret is wrong."));
 }

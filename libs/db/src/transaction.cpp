@@ -128,7 +128,7 @@ std::vector<std::string> parse_array_elements(
 void reject_zero_bytes(const statement& query, const std::vector<param>& params)
 {
     for (std::size_t i = 0; i < params.size(); ++i)
-        if (params[i].text() && params[i].text()->find('\0') != std::string::npos)
+        if (params[i].text() && params[i].text()->contains('\0'))
             throw std::invalid_argument(
                 fmt::format("{}: parameter ${} contains a zero byte", query.name, i + 1));
 }

@@ -107,8 +107,8 @@ TEST_CASE("a migration that fails leaves nothing of itself and all before it")
         FAIL("accepted");
     }
     catch (const std::runtime_error& e) {
-        CHECK(std::string(e.what()).find("0003_break.sql") != std::string::npos);
-        CHECK(std::string(e.what()).find("nonsense") != std::string::npos);
+        CHECK(std::string(e.what()).contains("0003_break.sql"));
+        CHECK(std::string(e.what()).contains("nonsense"));
     }
     CHECK(query_number(owner, "select count(*) as n from learning.schema_migrations") == 2);
     CHECK(query_number(owner, "select count(*) as n from pg_class where relname = 'half'") == 0);

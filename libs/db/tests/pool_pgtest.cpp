@@ -366,7 +366,7 @@ TEST_CASE("a connection lost during COMMIT is in doubt and never retried")
         FAIL("committed");
     }
     catch (const db::in_doubt& e) {
-        CHECK(std::string(e.what()).find("COMMIT") != std::string::npos);
+        CHECK(std::string(e.what()).contains("COMMIT"));
     }
     cutter.join();
     CHECK(was_committing);

@@ -32,8 +32,8 @@ TEST_CASE("the violated constraint is named whatever the server's language")
     CHECK(db::parse_constraint_name("FEHLER:  doppelter Schlüsselwert verletzt Unique-Constraint »a_key«") ==
           "a_key");
     CHECK(db::parse_constraint_name(
-              "ERREUR:  UPDATE ou DELETE sur la table « a » viole la contrainte « b_fk » de la table « b »")
-              .find("b_fk") != std::string::npos);
+        "ERREUR:  UPDATE ou DELETE sur la table « a » viole la contrainte « b_fk » de la table « b »")
+            .contains("b_fk"));
     CHECK(db::parse_constraint_name("ERROR:  something else").empty());
 }
 
@@ -76,7 +76,7 @@ TEST_CASE("a malformed DATABASE_URL is rejected without showing the password")
             FAIL("accepted: " << url);
         }
         catch (const base::bad_configuration& e) {
-            CHECK(std::string(e.what()).find("DATABASE_URL") != std::string::npos);
+            CHECK(std::string(e.what()).contains("DATABASE_URL"));
             CHECK(std::string(e.what()).find("hunter2") == std::string::npos);
         }
     }
@@ -101,15 +101,15 @@ TEST_CASE("connection options keep what the URL says and add the project's")
     settings.application_name = "stepik-sync";
     settings.search_path = "accounts, catalog";
     const auto text = db::connection_string(settings);
-    CHECK(text.find("connect_timeout='9'") != std::string::npos);
-    CHECK(text.find("keepalives_idle='30'") != std::string::npos);
-    CHECK(text.find("password='it\\'s a pass\\\\word'") != std::string::npos);
-    CHECK(text.find("application_name='stepik-sync'") != std::string::npos);
-    CHECK(text.find("options='-c geqo=off'") != std::string::npos);
+    CHECK(text.contains("connect_timeout='9'"));
+    CHECK(text.contains("keepalives_idle='30'"));
+    CHECK(text.contains("password='it\\'s a pass\\\\word'"));
+    CHECK(text.contains("application_name='stepik-sync'"));
+    CHECK(text.contains("options='-c geqo=off'"));
     const auto setup = db::session_setup_sql(settings);
-    CHECK(setup.find("set statement_timeout = 15000") != std::string::npos);
-    CHECK(setup.find("set jit = off") != std::string::npos);
-    CHECK(setup.find("set search_path = accounts, catalog") != std::string::npos);
+    CHECK(setup.contains("set statement_timeout = 15000"));
+    CHECK(setup.contains("set jit = off"));
+    CHECK(setup.contains("set search_path = accounts, catalog"));
 }
 
 TEST_CASE("parameters are written as PostgreSQL reads them")

@@ -27,7 +27,7 @@ base::result<outbound_proxy> parse_outbound_proxy(std::string_view text)
     base::secret credentials;
     if (const auto at = text.rfind('@'); at != text.npos) {
         const auto decoded = base::percent_decode(text.substr(0, at));
-        if (!decoded || decoded->find(':') == std::string::npos)
+        if (!decoded || !decoded->contains(':'))
             return base::fail(errc::bad_url, "the credentials must be user:password, percent-encoded");
         credentials = base::secret(base::to_base64(*decoded));
         text.remove_prefix(at + 1);

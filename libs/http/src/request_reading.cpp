@@ -238,7 +238,7 @@ bool connection::split_target(exchange& current)
         }
     const auto question = target.find('?');
     const auto path = target.substr(0, question);
-    if (path.empty() || path.front() != '/' || target.find('#') != std::string_view::npos)
+    if (path.empty() || path.front() != '/' || target.contains('#'))
         return false;
     auto decoded = percent_decode(path);
     if (!decoded)

@@ -107,7 +107,7 @@ bool sse_parser::parse_line(std::string_view line, const std::function<bool(cons
     auto value = colon == std::string_view::npos ? std::string_view{} : line.substr(colon + 1);
     if (!value.empty() && value.front() == ' ')
         value.remove_prefix(1);
-    if (name == "id" && value.find('\0') == std::string_view::npos)
+    if (name == "id" && !value.contains('\0'))
         last_id_ = value;
     else if (name == "event")
         current_.event = value;

@@ -42,7 +42,7 @@ bool is_token(std::string_view text)
 {
     static constexpr std::string_view marks = "!#$%&'*+-.^_`|~";
     return !text.empty() && std::all_of(text.begin(), text.end(), [](unsigned char c) {
-        return (c < 128 && std::isalnum(c)) || marks.find(static_cast<char>(c)) != std::string_view::npos;
+        return (c < 128 && std::isalnum(c)) || marks.contains(static_cast<char>(c));
     });
 }
 

@@ -19,7 +19,7 @@ constexpr std::size_t max_proxy_header_bytes = 16 * 1024;
 std::string format_connect_request(
     const outbound_proxy& proxy, const std::string& name, const std::string& port)
 {
-    const bool is_ipv6 = name.find(':') != std::string::npos;
+    const bool is_ipv6 = name.contains(':');
     auto out =
         fmt::format("CONNECT {0}:{1} HTTP/1.1\r\nHost: {0}:{1}\r\n", is_ipv6 ? "[" + name + "]" : name, port);
     if (!proxy.credentials.empty())

@@ -327,8 +327,8 @@ TEST_CASE_METHOD(
     CHECK(refusals == 4);
     CHECK(web.circuit_state(url) == base::circuit_state::closed);
     CHECK(send(web, get(url)).has_value());
-    CHECK(metrics::render_prometheus().find("coursegate_upstream_circuit{host=\"127.0.0.1:" +
-                                            std::to_string(stub.server.port())) != std::string::npos);
+    CHECK(metrics::render_prometheus().contains(
+        "coursegate_upstream_circuit{host=\"127.0.0.1:" + std::to_string(stub.server.port())));
 }
 
 TEST_CASE_METHOD(fixture, "refused connections open the circuit, 429 and 4xx don't, and a success in between "
@@ -368,8 +368,7 @@ TEST_CASE_METHOD(fixture, "two upstreams at one address have separate circuits")
     CHECK(ask("ill")->status == 500);
     CHECK(failed_with(ask("ill"), errc::circuit_open));
     CHECK(ask("well")->status == 200);
-    CHECK(metrics::render_prometheus().find("coursegate_upstream_circuit{host=\"ill\"} 2") !=
-          std::string::npos);
+    CHECK(metrics::render_prometheus().contains("coursegate_upstream_circuit{host=\"ill\"} 2"));
 }
 
 TEST_CASE_METHOD(fixture, "when only connection failures count, no response opens the circuit")

@@ -48,9 +48,9 @@ TEST_CASE_METHOD(fixture, "redirects are followed only on request, and send no s
     CHECK(follow("/start", 0)->status == 302);
     CHECK(follow("/start", 1)->status == 307);
     CHECK(follow("/start", 2)->body == "the end: GET");
-    CHECK(stub.requests.back().find("Bearer topsecret") != std::string::npos);
+    CHECK(stub.requests.back().contains("Bearer topsecret"));
     CHECK(follow("/away", 1)->body == "stranger");
-    CHECK(other_host.requests.at(0).find("topsecret") == std::string::npos);
+    CHECK(!other_host.requests.at(0).contains("topsecret"));
     CHECK(follow("/secure", 5)->status == 302); // another scheme
     CHECK(follow("/loop", 5)->status == 302);
     CHECK(follow("/bad", 5)->status == 302);
@@ -66,7 +66,7 @@ TEST_CASE_METHOD(fixture, "a stream is delivered as it arrives, and its reader c
         co_await testkit::yield();
         co_await connection.send("3\r\ntwo\r\n");
         co_await testkit::yield();
-        if (request.find("/cut") != std::string::npos)
+        if (request.contains("/cut"))
             co_return;
         co_await connection.send("5\r\nthree\r\n0\r\n\r\n");
         const auto rest = co_await connection.read_all();
@@ -285,8 +285,8 @@ TEST_CASE_METHOD(fixture, "upstream metrics name the host and the outcome, and n
     CHECK(send(get(stub.server.url("/path?access_token=topsecret"))).has_value());
     const auto shown = metrics::render_prometheus();
     const auto host = "host=\"127.0.0.1:" + std::to_string(stub.server.port()) + "\",outcome=\"2xx\"";
-    CHECK(shown.find("coursegate_upstream_seconds_count{" + host) != std::string::npos);
-    CHECK(shown.find("topsecret") == std::string::npos);
+    CHECK(shown.contains("coursegate_upstream_seconds_count{" + host));
+    CHECK(!shown.contains("topsecret"));
 }
 
 TEST_CASE_METHOD(fixture, "malformed responses are never mistaken for valid ones and never crash the client")

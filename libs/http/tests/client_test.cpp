@@ -26,11 +26,11 @@ TEST_CASE_METHOD(fixture, "a request goes out as asked and its response comes ba
     CHECK(result->last_byte_at.time_since_epoch().count() > 0);
     const auto sent = stub.requests.at(0);
     CHECK(sent.substr(0, sent.find("\r\n")) == "POST /a?b=c HTTP/1.1");
-    CHECK(sent.find(fmt::format("\r\nHost: 127.0.0.1:{}\r\n", stub.server.port())) != std::string::npos);
-    CHECK(sent.find("elsewhere") == std::string::npos);
-    CHECK(sent.find("\r\nContent-Length: 7\r\n") != std::string::npos);
-    CHECK(sent.find("\r\nUser-Agent: coursegate/0.1\r\n") != std::string::npos);
-    CHECK(sent.find("\r\nAccept-Encoding: gzip\r\n") != std::string::npos);
+    CHECK(sent.contains(fmt::format("\r\nHost: 127.0.0.1:{}\r\n", stub.server.port())));
+    CHECK(!sent.contains("elsewhere"));
+    CHECK(sent.contains("\r\nContent-Length: 7\r\n"));
+    CHECK(sent.contains("\r\nUser-Agent: coursegate/0.1\r\n"));
+    CHECK(sent.contains("\r\nAccept-Encoding: gzip\r\n"));
     CHECK(sent.ends_with("\r\n\r\n{\"x\":1}"));
 }
 
@@ -57,7 +57,7 @@ TEST_CASE_METHOD(fixture, "nobody listening is not_sent, for every kind of reque
         const auto result = send(r);
         CHECK(failed_with(result, errc::not_sent));
         CHECK(is_definitely_unsent(result.error()));
-        CHECK(result.error().detail.find("topsecret") == std::string::npos);
+        CHECK(!result.error().detail.contains("topsecret"));
     }
     const auto unknown = send(get("http://no-such-host.invalid/"));
     CHECK(failed_with(unknown, errc::not_sent));
@@ -226,7 +226,7 @@ TEST_CASE_METHOD(fixture, "a response larger than allowed is stopped, also one t
         auto request = get(server.url());
         request.max_response_bytes = 1000;
         CHECK(failed_with(send(request), errc::too_large));
-        if (text.find("99999999999") != std::string::npos)
+        if (text.contains("99999999999"))
             continue; // promised and never sent
         request.truncate_response = true;
         const auto cut = send(request);

@@ -74,7 +74,7 @@ TEST_CASE("response helpers set their status and headers")
     CHECK(response::redirect("/there").status == 303);
     CHECK(response::redirect("/there").headers.get("Location") == "/there");
     CHECK(response::html(200, "<p>").headers.get("Content-Type") == "text/html; charset=utf-8");
-    CHECK(response::json(200, {{"title", "broken \xff utf-8"}}).body.find("broken") != std::string::npos);
+    CHECK(response::json(200, {{"title", "broken \xff utf-8"}}).body.contains("broken"));
 }
 
 namespace {

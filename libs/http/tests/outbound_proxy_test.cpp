@@ -41,7 +41,7 @@ TEST_CASE_METHOD(
     CHECK(proxy.requests[0] == "CONNECT blocked.invalid:80 HTTP/1.1\r\nHost: blocked.invalid:80\r\n"
                                "Proxy-Authorization: Basic YW5uYTpwQHNz\r\n\r\n");
     CHECK(proxy.requests[1].starts_with("POST /path HTTP/1.1\r\nHost: blocked.invalid\r\n"));
-    CHECK(proxy.requests[1].find("Authorization") == std::string::npos);
+    CHECK(!proxy.requests[1].contains("Authorization"));
 }
 
 TEST_CASE_METHOD(proxy_fixture, "the destination selects the proxy, even for one host", "[outbound_proxy]")
@@ -63,8 +63,8 @@ TEST_CASE_METHOD(proxy_fixture, "a failing proxy means not sent, and is never by
     settings.connect_timeout = 300ms;
     const auto received = send(make_post_request(target.server.url()), settings);
     REQUIRE(failed_with(received, errc::not_sent));
-    CHECK(received.error().detail.find("proxy: ") != std::string::npos);
-    CHECK(received.error().detail.find("YW5u") == std::string::npos);
+    CHECK(received.error().detail.contains("proxy: "));
+    CHECK(!received.error().detail.contains("YW5u"));
     CHECK(target.requests.empty());
 }
 
@@ -96,7 +96,7 @@ TEST_CASE("a wrong proxy URL is rejected without being repeated", "[outbound_pro
     {
         const auto parsed = parse_outbound_proxy(wrong);
         REQUIRE_FALSE(parsed.has_value());
-        CHECK(parsed.error().detail.find("hush") == std::string::npos);
+        CHECK(!parsed.error().detail.contains("hush"));
     }
 }
 

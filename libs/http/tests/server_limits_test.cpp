@@ -223,7 +223,7 @@ TEST_CASE("a body above the route's limit is rejected before it arrives")
         co_await client->send(head("/little", 3'000'000) + std::string(3'000'000, 'b'));
         const auto r = co_await client->read_reply();
         CHECK(r.status == 413);
-        CHECK(r.body.find("at most 10 bytes") != std::string::npos);
+        CHECK(r.body.contains("at most 10 bytes"));
         CHECK_FALSE(client->was_reset);
         const auto asking = co_await dial(site.port());
         co_await asking->send(get("/little?a&b&c"));

@@ -49,7 +49,7 @@ TEST_CASE("the trace id of a request is its caller's, or one of its own, and is 
             REQUIRE(traces.size() > static_cast<std::size_t>(i));
             const auto trace = base::trace_id_of(traces[static_cast<std::size_t>(i)]);
             CHECK(trace.size() == 32);
-            CHECK(reply.body.find("\"trace_id\":\"" + trace + "\"") != std::string::npos);
+            CHECK(reply.body.contains("\"trace_id\":\"" + trace + "\""));
         }
         CHECK(traces[0] == callers);
         CHECK(traces[1] != traces[2]);
@@ -82,8 +82,8 @@ TEST_CASE("an exception in a handler is logged with its detail and answered with
             const auto reply = co_await client->read_reply();
             CHECK(reply.status == 500);
             CHECK(error_of(reply) == "internal_error");
-            CHECK(reply.body.find("secret") == std::string::npos);
-            CHECK(reply.head.find("Set-Cookie") == std::string::npos);
+            CHECK(!reply.body.contains("secret"));
+            CHECK(!reply.head.contains("Set-Cookie"));
         }
     });
     CHECK(lines.has("the secret recipe"));
@@ -143,7 +143,7 @@ TEST_CASE("the access log names method, path, status and bytes, never the query"
     const auto shown = metrics::render_prometheus();
     const auto at = shown.find("server=\"log-test\"");
     REQUIRE(at != std::string::npos);
-    CHECK(shown.find("route=\"/users/{id}\"") != std::string::npos);
+    CHECK(shown.contains("route=\"/users/{id}\""));
 }
 
 TEST_CASE("the access log shows no secret of a path, whatever is asked for and however")

@@ -286,7 +286,7 @@ TEST_CASE("an unavailable dependency gives 503 with Retry-After")
         CHECK(reply.status == 503);
         CHECK(reply.headers["retry-after"] == "2");
         CHECK(error_of(reply) == "unavailable");
-        CHECK(reply.body.find("10.0.0.5") == std::string::npos);
+        CHECK(!reply.body.contains("10.0.0.5"));
     });
 }
 
@@ -308,8 +308,7 @@ TEST_CASE("every response carries the security headers, and a handler may choose
             if (i == 2)
                 CHECK(reply.headers["content-security-policy"] == "default-src 'none'");
             else
-                CHECK(reply.headers["content-security-policy"].find("frame-ancestors 'none'") !=
-                      std::string::npos);
+                CHECK(reply.headers["content-security-policy"].contains("frame-ancestors 'none'"));
             CHECK(reply.headers.count("server") == 0);
             CHECK(reply.headers["date"].size() == 29);
         }

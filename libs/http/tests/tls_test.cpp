@@ -157,7 +157,7 @@ private:
             if (ec)
                 co_return;
             ++shared->requests;
-            const bool until_end = request.find("/until-end") != std::string::npos;
+            const bool until_end = request.contains("/until-end");
             const std::string body(100'000, 's');
             const std::string text = until_end ? "HTTP/1.1 200 OK\r\n\r\n" + body
                                                : "HTTP/1.1 200 OK\r\nContent-Length: 100000\r\n\r\n" + body;
@@ -223,7 +223,7 @@ void check_refused(const base::result<client_response>& result, const tls_server
     REQUIRE_FALSE(result.has_value());
     CHECK(result.error().code == errc::not_sent);
     CHECK(is_definitely_unsent(result.error()));
-    CHECK(result.error().detail.find("TLS") != std::string::npos);
+    CHECK(result.error().detail.contains("TLS"));
     CHECK(server.requests() == 0);
 }
 
@@ -266,7 +266,7 @@ TEST_CASE_METHOD(tls_fixture, "a certificate for another name, or one that has e
     tls_server expired(loop, make_certificate("server", "DNS:localhost", &authority, /*days=*/-1));
     const auto a = get(expired.url("localhost"), trusting);
     check_refused(a, expired);
-    CHECK(a.error().detail.find("expired") != std::string::npos);
+    CHECK(a.error().detail.contains("expired"));
 }
 
 TEST_CASE_METHOD(tls_fixture, "TLS older than 1.2 is rejected")
@@ -290,7 +290,7 @@ TEST_CASE_METHOD(tls_fixture, "what isn't TLS, and a CA file that isn't there, a
     const auto result = get("https://localhost:" + std::to_string(plain.port()) + "/", lost);
     REQUIRE_FALSE(result.has_value());
     CHECK(result.error().code == errc::not_sent);
-    CHECK(result.error().detail.find("CA file") != std::string::npos);
+    CHECK(result.error().detail.contains("CA file"));
 }
 
 TEST_CASE_METHOD(tls_fixture, "a handshake that never ends is not_sent after connect_timeout")

@@ -12,7 +12,7 @@ std::string_view unsupported_format_of(std::string_view file)
         if (file.starts_with(signature))
             return name;
     const auto has = [&](std::string_view text, std::size_t within) {
-        return file.substr(0, within).find(text) != std::string_view::npos;
+        return file.substr(0, within).contains(text);
     };
     if (has("ftyp", 8) && (has("avif", 48) || has("avis", 48)))
         return "AVIF";

@@ -124,8 +124,7 @@ private:
                 continue;
             }
             const auto end = skip_spaces(pos + 1);
-            const bool closes =
-                end == text_.size() || std::string_view(ends_, 3).find(text_[end]) != std::string_view::npos;
+            const bool closes = end == text_.size() || std::string_view(ends_, 3).contains(text_[end]);
             return closes ? std::optional(pos) : std::nullopt;
         }
         return std::nullopt;
@@ -207,7 +206,7 @@ std::string cell_text(const cell& source)
     }
     // Remove the escapes that keep a spreadsheet from reading a cell as a formula or a number: '+380…,
     // ="012".
-    if (out.size() > 1 && out[0] == '\'' && std::string_view("=+-@").find(out[1]) != std::string_view::npos)
+    if (out.size() > 1 && out[0] == '\'' && std::string_view("=+-@").contains(out[1]))
         out.erase(0, 1);
     else if (out.size() >= 3 && out.starts_with("=\"") && out.find('"', 2) == out.size() - 1)
         out = out.substr(2, out.size() - 3);

@@ -26,7 +26,7 @@ bool is_alnum(char c)
 
 bool is_local_part_char(char c)
 {
-    return is_alnum(c) || std::string_view("!#$%&'*+/=?^_`{|}~-.").find(c) != std::string_view::npos;
+    return is_alnum(c) || std::string_view("!#$%&'*+/=?^_`{|}~-.").contains(c);
 }
 
 bool is_domain_char(char c)

@@ -148,12 +148,12 @@ TEST_CASE("too many rows and workbooks are rejected as a whole")
         return std::string();
     };
     CHECK(error_of("a\n1\n2\n").empty()); // the header does not count
-    CHECK(error_of("a\n1\n2\n3").find("at most 2 rows") != std::string::npos);
-    CHECK(error_of("PK\x03\x04...").find("workbook") != std::string::npos);
+    CHECK(error_of("a\n1\n2\n3").contains("at most 2 rows"));
+    CHECK(error_of("PK\x03\x04...").contains("workbook"));
     const std::string columns(99, ',');
     CHECK(error_of("a" + columns + "z").empty());
     CHECK(error_of("a" + columns + ",").empty()); // a trailing empty cell does not count
-    CHECK(error_of("a" + columns + ",z").find("at most 100 columns") != std::string::npos);
+    CHECK(error_of("a" + columns + ",z").contains("at most 100 columns"));
     CHECK(read_table("a" + columns + ",z", 2, max_row_cells).rows[0].cells.size() == 101);
 }
 

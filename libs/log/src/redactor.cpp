@@ -101,7 +101,7 @@ bool redactor::add(const std::string& secret)
     const auto percent = base::percent_encode(secret);
     add_pattern(percent);
     add_pattern(lower_escapes(percent));
-    if (secret.find(' ') != std::string::npos) // application/x-www-form-urlencoded writes it as +
+    if (secret.contains(' ')) // application/x-www-form-urlencoded writes it as +
     {
         std::string with_plus;
         for (std::string_view rest{percent}; !rest.empty();) {

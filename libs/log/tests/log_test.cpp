@@ -84,7 +84,7 @@ TEST_CASE("nobody can forge a line or a field")
     REQUIRE(lines.all().size() == 2);
     for (const auto& line : lines.all()) {
         CHECK(line.find('\n') == line.size() - 1);
-        CHECK(line.find('\r') == std::string::npos);
+        CHECK(!line.contains('\r'));
         CHECK(nlohmann::json::parse(line)["level"] == "info");
     }
     CHECK(lines.last()["user_agent"] == attack);
@@ -268,7 +268,7 @@ TEST_CASE("a line that was broken off does not spoil the next one")
     log::info("many", {{"a", text}, {"b", text}, {"c", text}, {"d", text}, {"e", text}, {"f", text},
                           {"g", text}, {"h", text}, {"i", text}}); // more than a pipe holds
     const auto half = reader.read_all();
-    CHECK(half.find('\n') == std::string::npos);
+    CHECK(!half.contains('\n'));
     log::info("whole");
     const auto rest = reader.read_all();
     REQUIRE(rest.starts_with('\n'));

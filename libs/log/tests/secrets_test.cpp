@@ -66,7 +66,7 @@ bool leaks_secret(const std::string& text, const std::string& secret)
     for (const auto& form : {secret, json.substr(1, json.size() - 2), base::percent_encode(secret),
              lower_percent, base::to_base64(secret), base::to_hex(secret)})
     {
-        if (text.find(form) != std::string::npos)
+        if (text.contains(form))
             return true;
     }
     return false;
@@ -85,8 +85,8 @@ void check_secret_not_logged(const std::string& secret)
             if (value.is_string())
                 REQUIRE_FALSE(leaks_secret(value.get<std::string>(), secret));
         }
-        if (line.find("cut at zero") == std::string::npos)
-            REQUIRE(line.find("***") != std::string::npos);
+        if (!line.contains("cut at zero"))
+            REQUIRE(line.contains("***"));
     }
 }
 
@@ -118,7 +118,7 @@ TEST_CASE("a secret never shows, whatever path it takes to the log")
             }
             catch (const std::exception& error) {
                 // what() ends at a zero byte: nothing of such a secret is left to find.
-                const bool cut = secret.find('\0') != std::string::npos;
+                const bool cut = secret.contains('\0');
                 log::error(cut ? "cut at zero" : "failed", {{"error", error.what()}});
             }
         }
@@ -140,10 +140,10 @@ TEST_CASE("a secret inside a Basic credential does not show")
     for (const std::string user : {"", "u", "us", "use", "coursegate"}) {
         const auto header = base::to_base64(user + ":s3cr3t-t0ken-value");
         log::info("request", {{"authorization", "Basic " + header}});
-        CHECK(lines.all().back().find(header) == std::string::npos);
+        CHECK(!lines.all().back().contains(header));
         // What is left holds less than the secret.
         const auto left = lines.last()["authorization"].get<std::string>();
-        CHECK(left.find("***") != std::string::npos);
+        CHECK(left.contains("***"));
         CHECK(left.size() < 6 + header.size() / 2 + 3);
     }
 }
@@ -154,7 +154,7 @@ TEST_CASE("a secret that looks like a number does not show as one")
     log::register_secret(base::secret{"741852963"});
     const log_capture lines;
     log::info("code", {{"code", 741852963}, {"inside", 7418529631234}, {"other", 12}});
-    CHECK(lines.all()[0].find("741852963") == std::string::npos);
+    CHECK(!lines.all()[0].contains("741852963"));
     CHECK(lines.last()["code"] == "***");
     CHECK(lines.last()["other"] == 12);
 }
@@ -165,11 +165,11 @@ TEST_CASE("a logger made before its secret was known is clean all the same")
     const auto old = log::logger{}.with({{"token", "learnt-later-\"x\""}, {"id", 86420975}});
     log::register_secret(base::secret{"learnt-later-\"x\""});
     old.info("after");
-    CHECK(lines.all().back().find("learnt-later") == std::string::npos);
+    CHECK(!lines.all().back().contains("learnt-later"));
     CHECK(lines.last()["level"] == "info");
     log::register_secret(base::secret{"86420975"});
     old.info("after");
-    CHECK(lines.all().back().find("86420975") == std::string::npos);
+    CHECK(!lines.all().back().contains("86420975"));
     CHECK(nlohmann::json::accept(lines.all().back()));
 }
 
@@ -198,6 +198,6 @@ TEST_CASE("secrets registered by several threads while others log are all kept")
     for (auto& t : threads)
         t.join();
     for (const auto& line : lines.all())
-        CHECK(line.find("-key") == std::string::npos);
+        CHECK(!line.contains("-key"));
     CHECK(log::redact("a thread-3-key024 b") == "a *** b");
 }

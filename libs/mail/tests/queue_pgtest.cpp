@@ -104,8 +104,8 @@ TEST_CASE_METHOD(queue_fixture, "an email is sent once, and nothing of it is kep
     poll_queue_once(settings_for(server), hooks);
     poll_queue_once(settings_for(server), hooks);
     REQUIRE(server.emails().size() == 1);
-    CHECK(server.emails()[0].find("Row 7.") != std::string::npos);
-    CHECK(server.emails()[0].find("Message-ID: <" + base::to_string(email.id)) != std::string::npos);
+    CHECK(server.emails()[0].contains("Row 7."));
+    CHECK(server.emails()[0].contains("Message-ID: <" + base::to_string(email.id)));
     CHECK(reported == 1);
     CHECK(column_of_all("state || subject || body") == "sent");
 }

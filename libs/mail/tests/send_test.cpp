@@ -46,9 +46,9 @@ TEST_CASE("an email is delivered unchanged")
     const auto sent = mail::send(settings_for(server.url()), sample_email());
     CHECK(sent.outcome == mail::outcome::accepted);
     const auto taken = server.emails().at(0);
-    CHECK(taken.find("To: <anna@example.org>\n") != std::string::npos);
+    CHECK(taken.contains("To: <anna@example.org>\n"));
     // The client doubles a dot that begins a line; the server takes it off again.
-    CHECK(taken.find("\n\nFirst line.\n...and a dot.\n") != std::string::npos);
+    CHECK(taken.contains("\n\nFirst line.\n...and a dot.\n"));
 }
 
 TEST_CASE("the server's reply decides whether to retry")
@@ -116,7 +116,7 @@ TEST_CASE("an unreachable server is a temporary failure, and the reason has no e
     CHECK(sent.outcome == mail::outcome::later);
     CHECK(sent.code == 0);
     for (const auto* hidden : {"secret", "anna", "First"})
-        CHECK(sent.reason.find(hidden) == std::string::npos);
+        CHECK(!sent.reason.contains(hidden));
 }
 
 TEST_CASE("the server gets the login and the password as the provider gives them")

@@ -108,7 +108,7 @@ TEST_CASE("every committed event arrives once, with its envelope as properties")
     CHECK(ids.size() == all.size());
     CHECK(received[0].type == "thing_done");
     CHECK(received[0].content_type == "application/cloudevents+json");
-    CHECK(received[0].body.find("\"subject\"") != std::string::npos);
+    CHECK(received[0].body.contains("\"subject\""));
 }
 
 TEST_CASE("a broker connection cut again and again loses no event")

@@ -462,10 +462,10 @@ TEST_CASE("an event that can't be sent for a minute shows in the health")
     outbox::relay relay(fixture.loop.get_executor(), pool, out, settings);
     fixture.run([&] { return relay.start(); });
     CHECK(fixture.wait_until(20s, [&] { return !relay.check().ok; }));
-    CHECK(relay.check().detail.find("oldest unsent event is 12") != std::string::npos);
+    CHECK(relay.check().detail.contains("oldest unsent event is 12"));
     const auto shown = metrics::render_prometheus();
-    CHECK(shown.find("\ncoursegate_outbox_oldest_seconds 12") != std::string::npos);
-    CHECK(shown.find("\ncoursegate_outbox_waiting 1\n") != std::string::npos);
+    CHECK(shown.contains("\ncoursegate_outbox_oldest_seconds 12"));
+    CHECK(shown.contains("\ncoursegate_outbox_waiting 1\n"));
     out.decide = nullptr;
     CHECK(fixture.wait_until(10s, [&] { return relay.check().ok; }));
     fixture.run([&] { return relay.stop(); });

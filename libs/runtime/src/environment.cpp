@@ -239,7 +239,7 @@ void environment::reject_known_secrets(const std::vector<std::string>& providers
         "MDEyMzQ1Njc4OWFi", "-of-the-tests-", ":development@", ":guest@", ":password@"};
     for (const auto& [name, value] : impl_->secrets)
         for (const auto mark : marks)
-            if (value.expose().find(mark) != std::string::npos)
+            if (value.expose().contains(mark))
                 add_error(name + " is a publicly known sandbox value: set your own");
 }
 

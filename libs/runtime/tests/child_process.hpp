@@ -45,7 +45,7 @@ public:
     // Blocks until the output holds `text`; false when it ended without.
     bool wait_for_output(const std::string& text)
     {
-        while (output_.find(text) == std::string::npos) {
+        while (!output_.contains(text)) {
             if (!read_more())
                 return false;
         }

@@ -390,9 +390,8 @@ TEST_CASE("metrics show the process, the timers and the readiness")
     admin_response response;
     CHECK(testkit::eventually(20s, [&] {
         response = call_admin_port(daemon.admin_port(), "GET", "/metrics");
-        return response.body.find("coursegate_ready 1") != std::string::npos &&
-               response.body.find("coursegate_ticks_total{outcome=\"good\",timer=\"shown\"} 1") !=
-                   std::string::npos;
+        return response.body.contains("coursegate_ready 1") &&
+               response.body.contains("coursegate_ticks_total{outcome=\"good\",timer=\"shown\"} 1");
     }));
     CHECK(response.status == 200);
     CHECK_THAT(response.body, Contains("process_resident_memory_bytes"));

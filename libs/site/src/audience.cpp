@@ -61,7 +61,7 @@ pqxx::result exec_audience_part(
 
 bool names_a_subject(const slices::row_kind& kind)
 {
-    return kind.title.find("{title}") != std::string::npos;
+    return kind.title.contains("{title}");
 }
 
 // The events, products, lessons and other subjects that the visitor may choose from, by kind.
@@ -255,7 +255,7 @@ std::vector<audience::part> list_audience_choices(db::transaction& tx, const vis
             continue;
         if (names_a_subject(kind))
             std::ranges::move(subjects[kind.name], std::back_inserter(out));
-        else if (kind.title.find("{days}") == std::string::npos)
+        else if (!kind.title.contains("{days}"))
             out.push_back({{kind.name}});
         else
             for (const auto* days : {"7", "30"})

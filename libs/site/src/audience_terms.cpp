@@ -36,8 +36,8 @@ std::optional<audience_term> parse_audience_term(std::string_view text)
     if (kind == kinds.end())
         return std::nullopt;
     // The placeholder in a kind's title says what its subject is.
-    const bool takes_days = kind->title.find("{days}") != std::string::npos;
-    if (!takes_days && kind->title.find("{title}") == std::string::npos)
+    const bool takes_days = kind->title.contains("{days}");
+    if (!takes_days && !kind->title.contains("{title}"))
         return end == std::string_view::npos ? std::optional(out) : std::nullopt;
     if (end == std::string_view::npos)
         return std::nullopt;

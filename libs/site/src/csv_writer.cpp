@@ -9,8 +9,7 @@ std::string csv_writer::format_row(const std::vector<std::string>& cells) const
         if (i > 0)
             out += separator_;
         const auto& cell = cells[i];
-        const bool is_formula =
-            !cell.empty() && std::string_view("=+-@\t\r\n").find(cell.front()) != std::string_view::npos;
+        const bool is_formula = !cell.empty() && std::string_view("=+-@\t\r\n").contains(cell.front());
         const bool needs_quotes = cell.find_first_of(",;\"\r\n\t") != std::string::npos;
         if (needs_quotes)
             out += '"';

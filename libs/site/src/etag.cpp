@@ -24,7 +24,7 @@ http::response with_etag(const http::request& request, http::response response)
 {
     const auto tag = compute_etag(response);
     const auto client_tags = request.headers.get("If-None-Match");
-    if (client_tags && (*client_tags == "*" || client_tags->find(tag) != std::string::npos)) {
+    if (client_tags && (*client_tags == "*" || client_tags->contains(tag))) {
         response.status = 304;
         response.body.clear();
         response.headers.remove("Content-Type");
@@ -37,7 +37,7 @@ void require_etag_match(const http::request& request, const nlohmann::json& curr
 {
     const auto client_tags = request.headers.get("If-Match");
     if (client_tags && *client_tags != "*" &&
-        client_tags->find(compute_etag(http::response::json(200, current))) == std::string::npos)
+        !client_tags->contains(compute_etag(http::response::json(200, current))))
         throw request_error(error_kind::outdated, slug::outdated,
             "The resource has changed since you retrieved it. Retrieve it again.", "If-Match");
 }

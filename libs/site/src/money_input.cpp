@@ -42,8 +42,7 @@ std::string without_currency(std::string_view text, currency denomination)
         return std::string(text);
     const auto to = all.find_last_of("0123456789") + 1;
     const auto is_name = [&](std::string_view word) {
-        return word.empty() ||
-               currency_names(denomination).find(" " + std::string(word) + " ") != std::string_view::npos;
+        return word.empty() || currency_names(denomination).contains(" " + std::string(word) + " ");
     };
     const std::string_view folded = all;
     const bool has_only_currency =

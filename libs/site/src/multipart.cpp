@@ -141,7 +141,7 @@ std::string multipart::text(const std::string& name) const
     text_bytes_ += content.size();
     if (text_bytes_ > max_form_text_bytes)
         throw invalid(name, "The form has too much text.");
-    if (!is_utf8(content) || content.find('\0') != std::string_view::npos)
+    if (!is_utf8(content) || content.contains('\0'))
         throw invalid(name, "Must be valid UTF-8 text.");
     return std::string(content);
 }

@@ -18,7 +18,7 @@ std::string rejection_of(F action)
     }
     catch (const request_error& error) {
         CHECK_FALSE(error.message().empty());
-        CHECK(error.message().find("hush") == std::string::npos);
+        CHECK(!error.message().contains("hush"));
         return error.slug() + " " + error.field();
     }
     return "(accepted)";
@@ -88,7 +88,7 @@ TEST_CASE("a rejected form is refilled and alone expanded, with the error at its
 <p class="error" role="alert" id="form-error">Too <b>much</b></p><label>Sum <input name="sum" value="&quot;&gt;&lt;9" aria-describedby="help form-error" aria-invalid="true" autofocus></label><input type="password" name="pin">
 <input type="checkbox" name="a"><input type="checkbox" name="b" checked><textarea name="note">&lt;/textarea&gt;</textarea>
 <select name="in"><option value="r">R</option><option value="e" selected>E</option></select></form></details></div>)");
-    CHECK(refill_form(page, submitted, "").find(R"(action="/pay#a"><p class="error")") != std::string::npos);
+    CHECK(refill_form(page, submitted, "").contains(R"(action="/pay#a"><p class="error")"));
     // The row that was meant is gone: no other row gets its sum.
     CHECK(refill_form(page, {"/pay", {{"id", "3"}, {"sum", "9"}}}, "sum") == page);
 }

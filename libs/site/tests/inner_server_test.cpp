@@ -159,7 +159,7 @@ TEST_CASE("a request error is a page for people and JSON for programs")
     const auto error_page = parse_page_part(page.body);
     REQUIRE(error_page);
     CHECK(error_page->title == "Перевірте, що ви ввели");
-    CHECK(error_page->body.find("Електронна пошта: ") != std::string::npos);
+    CHECK(error_page->body.contains("Електронна пошта: "));
 
     const auto json = daemon.send_signed("GET", "/v1/guests?wrong=1");
     CHECK(json.status == 400);

@@ -91,7 +91,7 @@ TEST_CASE("a refused key is not repeated")
         FAIL("accepted");
     }
     catch (const request_error& error) {
-        CHECK(error.message().find("two") == std::string::npos);
+        CHECK(!error.message().contains("two"));
     }
 }
 

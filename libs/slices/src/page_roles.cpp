@@ -8,7 +8,7 @@ role_page find_page_by_role(page_role role)
 {
     for (const auto& declared : enabled_slices())
         for (const auto& r : declared.routes)
-            if (r.role == role && r.path.find('{') == std::string::npos)
+            if (r.role == role && !r.path.contains('{'))
                 return {declared.service, r.path};
     return {};
 }

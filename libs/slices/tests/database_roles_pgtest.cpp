@@ -245,8 +245,8 @@ TEST_CASE("roles carry limits of their own, so that no daemon holds a snapshot f
         const auto config = data.owner().transact([&](db::transaction& tx) {
             return db::get<std::string>(tx.exec(settings, s.role())[0], "config");
         });
-        CHECK(config.find("statement_timeout=60s") != std::string::npos);
-        CHECK(config.find("idle_in_transaction_session_timeout=60s") != std::string::npos);
+        CHECK(config.contains("statement_timeout=60s"));
+        CHECK(config.contains("idle_in_transaction_session_timeout=60s"));
     }
 }
 

@@ -14,7 +14,7 @@ TEST_CASE("every slice.json of the tree is read and its names follow from the se
     for (const auto& slice : slices::all()) {
         INFO(slice.service);
         CHECK(slice.role().starts_with("coursegate_"));
-        CHECK(slice.role().find('-') == std::string::npos);
+        CHECK(!slice.role().contains('-'));
         CHECK(slice.url_variable().find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") ==
               std::string::npos);
         CHECK(&slices::find(slice.service) == &slice);
@@ -48,7 +48,7 @@ TEST_CASE("migrations reach the program byte for byte")
 {
     const auto sql = slices::all().front().migrations.front().sql;
     CHECK(sql.starts_with("-- All instances together"));
-    CHECK(sql.find("create table call_budgets (") != std::string::npos);
+    CHECK(sql.contains("create table call_budgets ("));
     CHECK(sql.ends_with(");\n"));
 }
 

@@ -31,7 +31,7 @@ std::optional<bool> has_email_in_name(const std::string& body)
     if (!j.is_object() || !j.contains(user) || !j[user].is_object())
         return std::nullopt;
     for (const auto* field : {"first_name", "last_name", "full_name", "alias"})
-        if (j[user].value(field, nlohmann::json()).dump().find('@') != std::string::npos)
+        if (j[user].value(field, nlohmann::json()).dump().contains('@'))
             return true;
     return false;
 }

@@ -41,7 +41,7 @@ std::vector<std::string> captured_log::lines() const
 
 std::ptrdiff_t captured_log::count(std::string_view part) const
 {
-    const auto contains_part = [&](const std::string& line) { return line.find(part) != std::string::npos; };
+    const auto contains_part = [&](const std::string& line) { return line.contains(part); };
     return std::ranges::count_if(lines(), contains_part);
 }
 

@@ -26,9 +26,7 @@ struct module_selector : Catch::TestEventListenerBase
     void testCaseStarting(const Catch::TestCaseInfo& test) override
     {
         const auto tags = tags_of_program + test.tagsAsString();
-        const auto has = [&](const std::string& name) {
-            return tags.find("[with-" + name + "]") != std::string::npos;
-        };
+        const auto has = [&](const std::string& name) { return tags.contains("[with-" + name + "]"); };
         auto modules = slices::all_modules();
         std::erase_if(modules, [&](const std::string& name) { return !has(name) && !has("all"); });
         slices::set_enabled(slices::with_required(modules));

@@ -209,7 +209,7 @@ std::string process::output() const
 
 bool process::wait_for_output(const std::string& text, std::chrono::milliseconds limit)
 {
-    const auto has = [&] { return output().find(text) != std::string::npos; };
+    const auto has = [&] { return output().contains(text); };
     eventually(limit, [&] { return has() || !running(); });
     return has();
 }

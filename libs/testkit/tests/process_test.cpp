@@ -28,8 +28,8 @@ TEST_CASE("a program gets the environment it is given and nothing of the test's 
     o.environment["GIVEN"] = "it's = \"given\"";
     testkit::process process(o);
     CHECK(process.wait(10s) == 3);
-    CHECK(process.output().find("[it's = \"given\"] []") != std::string::npos);
-    CHECK(process.output().find("to-stderr") != std::string::npos);
+    CHECK(process.output().contains("[it's = \"given\"] []"));
+    CHECK(process.output().contains("to-stderr"));
 }
 
 TEST_CASE("a running program can be watched, killed and waited for")

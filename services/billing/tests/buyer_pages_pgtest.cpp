@@ -383,7 +383,7 @@ TEST_CASE("a refund request uses the schedule in force at the order, and is refu
     const auto paid = base::parse_uuid(shop.query_value("select payment_id from billing.payments")).value();
     const auto disputed = shop.transact(
         [&](db::transaction& tx) { return open_dispute(tx, shop.clara, paid, {150000, currency::rub}, ""); });
-    CHECK(shop.get_page(purchase).find("/refund-request") == std::string::npos);
+    CHECK(!shop.get_page(purchase).contains("/refund-request"));
     shop.transact([&](db::transaction& tx) {
         close_dispute(tx, shop.clara, disputed.dispute_id, dispute_outcome::won);
     });
@@ -412,9 +412,7 @@ TEST_CASE("homework that was used has no refund button, and a declined request n
     const auto purchase = location.substr(0, location.find('?'));
     shop.fake_api.simulate_payment(shop.last_provider_payment_id());
     shop.poll_payments();
-    const auto has_button = [&] {
-        return shop.get_page(purchase).find("/refund-request") != std::string::npos;
-    };
+    const auto has_button = [&] { return shop.get_page(purchase).contains("/refund-request"); };
     const auto request_refund = [&] {
         return shop.gateway.post(shop.anna, purchase + "/refund-request", {{"reason", "Too hard"}}).status;
     };
@@ -429,7 +427,7 @@ TEST_CASE("homework that was used has no refund button, and a declined request n
     CHECK(page_contains(shop.get_page(purchase), "Go to “Homework”")); // which the product does not include
     shop.sql("update billing.orders set contents = contents - 0");
     CHECK(!has_button());
-    CHECK(shop.get_page(purchase).find("Go to videos") == std::string::npos);
+    CHECK(!shop.get_page(purchase).contains("Go to videos"));
     CHECK(request_refund() == 422);
     shop.sql("update fulfilment.tasks set state = 'cancelled', ended_at = now()");
     CHECK(has_button());

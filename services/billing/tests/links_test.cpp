@@ -29,5 +29,5 @@ TEST_CASE(
         CHECK(markdown_to_html("<" + link + ">", 2).find("<a ") == std::string::npos);
     }
     CHECK(is_web_url("https://example.org/offer"));
-    CHECK(markdown_to_html("<https://example.org/offer>", 2).find("<a ") != std::string::npos);
+    CHECK(markdown_to_html("<https://example.org/offer>", 2).contains("<a "));
 }

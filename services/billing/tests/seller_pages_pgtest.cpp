@@ -358,7 +358,7 @@ TEST_CASE(
         {"nonce", seller_fixture::new_id()}, {"amount", "1500"}, {"reason", "again"}};
     CHECK(shop.post_sales_form(shop.author, path + "/refund", too_much) == 422);
     CHECK(page_has(shop.last.text, "value=\"again\"")); // nobody types it twice
-    CHECK(shop.last.text.find("data-from") == std::string::npos);
+    CHECK(!shop.last.text.contains("data-from"));
 
     shop.run_worker_until([&] { return shop.query_value("select state from billing.refunds") == "stuck"; });
     CHECK(page_has(shop.get_page(shop.author, ""), "must be refunded manually"));
@@ -423,7 +423,7 @@ TEST_CASE("a product that has ended is not offered as a gift", "[seller]")
 {
     seller_fixture shop;
     const auto is_offered = [&] {
-        return shop.get_page(shop.author, "/orders").find("name=\"product\"") != std::string::npos;
+        return shop.get_page(shop.author, "/orders").contains("name=\"product\"");
     };
     CHECK(is_offered());
     shop.sql("update billing.products set term = 'until', days = null, until = now()");

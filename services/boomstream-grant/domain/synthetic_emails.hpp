@@ -37,7 +37,7 @@ inline std::string preview_buyer_name(const std::string& preview_id)
 // Of a probe, visitor or preview buyer. Older ones are in coursegate.invalid.
 inline bool is_synthetic_email(std::string_view email)
 {
-    return (email.find(".coursegate@") != std::string_view::npos || email.ends_with("@coursegate.invalid")) &&
+    return (email.contains(".coursegate@") || email.ends_with("@coursegate.invalid")) &&
            (email.starts_with("trial-") || email.starts_with("visitors-") || email.starts_with("preview-"));
 }
 

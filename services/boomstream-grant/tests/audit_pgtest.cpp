@@ -62,10 +62,10 @@ TEST_CASE("a dry run reports every difference and changes nothing")
         CHECK(audit_column_value(world, id, "repaired") == "0");
         CHECK(audit_column_value(world, id, "jsonb_array_length(findings)") == "4");
         const auto findings = audit_column_value(world, id, "findings");
-        CHECK(findings.find("used_up") != std::string::npos);
-        CHECK(findings.find("stranger@example.org") != std::string::npos);
+        CHECK(findings.contains("used_up"));
+        CHECK(findings.contains("stranger@example.org"));
         for (const auto* code : {"111111110", "111111111", "111111112", "999999999"})
-            CHECK(findings.find(code) == std::string::npos);
+            CHECK(!findings.contains(code));
         CHECK(world.stub.count_changes() == before);
         CHECK(world.count_events("audit_completed") == 1);
     });
@@ -245,8 +245,7 @@ TEST_CASE("a daily audit that failed is retried after an hour")
         co_await world.until("failed", [&] {
             return world.query_number("select count(*) from access.v_audits where state = 'failed'") == 1;
         });
-        CHECK(world.query_value("select detail from access.v_audits").find("cannot be decrypted") !=
-              std::string::npos);
+        CHECK(world.query_value("select detail from access.v_audits").contains("cannot be decrypted"));
         co_await request_daily_audits(world.daemons[0]->context);
         CHECK(world.query_number("select count(*) from access.audits") == 1);
         world.set_api_key("stub-key");

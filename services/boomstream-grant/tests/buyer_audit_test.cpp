@@ -97,7 +97,7 @@ TEST_CASE("an earlier expiry is wrong, a later one is not")
     const auto early = compare_buyers({make_local_buyer("111111111")},
         {make_listed_buyer("111111111", parse_moscow_time("2026-01-01").value())});
     CHECK(finding_kinds(early) == strings{"wrong_expiry!"});
-    CHECK(early[0].detail.find("2026-01-01 23:59:59") != std::string::npos);
+    CHECK(early[0].detail.contains("2026-01-01 23:59:59"));
     CHECK(compare_buyers({make_local_buyer("111111111")},
         {make_listed_buyer("111111111", no_expiry_date() + std::chrono::hours(10))})
             .empty());

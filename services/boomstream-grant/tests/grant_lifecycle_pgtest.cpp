@@ -468,7 +468,7 @@ TEST_CASE("no code or key is stored in plain text in the slice")
     {
         const auto all = world.dump_table(table);
         CAPTURE(table);
-        CHECK(all.find(world.stub.code_for_label("123456789")) == std::string::npos);
-        CHECK(all.find("stub-key") == std::string::npos);
+        CHECK(!all.contains(world.stub.code_for_label("123456789")));
+        CHECK(!all.contains("stub-key"));
     }
 }

@@ -98,8 +98,8 @@ TEST_CASE("a call whose code cannot be decrypted does not stay in flight forever
         world.sql("update access.buyers set hash_ciphertext = '\\x00'");
         world.expire_call_claims();
         co_await world.wait_for_grant_state(anna, 11, "failed");
-        CHECK(world.query_value("select provider_reason from access.v_grants").find("cannot be decrypted") !=
-              std::string::npos);
+        CHECK(
+            world.query_value("select provider_reason from access.v_grants").contains("cannot be decrypted"));
         CHECK(world.query_value("select next_attempt_at from access.v_grants") == "(none)");
         CHECK(world.count_events("grant_failed") == 1);
         co_await world.until("no work is left", [&] { return world.is_idle(); });
@@ -158,8 +158,7 @@ TEST_CASE("an invalid key pauses the course and is reported, and the course reco
         co_await world.record_and_deliver_pass(101, 11);
         co_await world.until("the key is reported as invalid",
             [&] { return world.query_value("select ok from access.v_provider_health") == "f"; });
-        CHECK(world.query_value("select problem from access.v_provider_health").find("Invalid API key") !=
-              std::string::npos);
+        CHECK(world.query_value("select problem from access.v_provider_health").contains("Invalid API key"));
         CHECK(world.query_value("select problem from access.v_provider_health").find("wrong-key") ==
               std::string::npos);
         CHECK(world.grant_states_of(anna, 11) == "pending");

@@ -10,7 +10,7 @@ TEST_CASE("after_days returns its unlock date, so that a recheck is scheduled")
     world.course.add_rule(courses::rule_scope::lesson, 13, courses::rule_kind::after_days, 5);
     const auto day = world.progress.enrolled->joined_at + 120h;
     CHECK(world.decision_for(13).opens_at == day);
-    CHECK(world.decision_for(13).detail.find(base::to_iso8601(day)) != std::string::npos);
+    CHECK(world.decision_for(13).detail.contains(base::to_iso8601(day)));
     CHECK(world.decision_for(21).opens_at == day); // dependent lessons unlock at the same time
 }
 

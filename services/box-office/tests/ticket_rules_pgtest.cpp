@@ -247,8 +247,7 @@ TEST_CASE("staff who cannot edit a show do not get its join link", "[tickets]")
             {std::string("/v1/shows"), "/v1/shows/" + id, "/admin/events/" + id + "/edit"})
         {
             INFO(role << " " << path);
-            CHECK((school.gateway.get(staff_member, path).text.find("room42") != std::string::npos) ==
-                  (role == "admin"));
+            CHECK((school.gateway.get(staff_member, path).text.contains("room42")) == (role == "admin"));
         }
     }
 }

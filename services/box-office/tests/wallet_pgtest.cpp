@@ -157,12 +157,11 @@ TEST_CASE("a paid ticket is pending until it is issued, and leaves its buyer's c
         school.quoted(anna.user_id) + ", " + school.quoted(show.ticket_type_id) +
         ", 5, now(), 1, 0);"
         "alter table tickets.tickets add constraint rejects_new_rows check (false)");
-    CHECK(school.gateway.get(anna, "/tickets").text.find("Payment received for “Open evening”.") !=
-          std::string::npos);
+    CHECK(school.gateway.get(anna, "/tickets").text.contains("Payment received for “Open evening”."));
     school.sql("alter table tickets.tickets drop constraint rejects_new_rows");
     const auto page = school.gateway.get(anna, "/tickets").text;
-    CHECK(page.find("Payment received for") == std::string::npos);
-    CHECK(page.find("ticket-qr") != std::string::npos);
+    CHECK(!page.contains("Payment received for"));
+    CHECK(page.contains("ticket-qr"));
 
     const testkit::openapi api_spec("services/box-office/openapi.yaml");
     const auto response_to = [&](const std::string& method, const std::string& path) {
@@ -174,8 +173,7 @@ TEST_CASE("a paid ticket is pending until it is issued, and leaves its buyer's c
         "HTTPS://SCHOOL.EXAMPLE.ORG/T/"));
     const auto calendar = response_to("POST", "/v1/me/ticket-calendar")["address"].get<std::string>().substr(
         school.ctx.site_url.size());
-    CHECK(school.gateway.get(school.anonymous_visitor(), calendar).text.find("SUMMARY:Open evening") !=
-          std::string::npos);
+    CHECK(school.gateway.get(school.anonymous_visitor(), calendar).text.contains("SUMMARY:Open evening"));
 
     // Anna transfers the ticket to Clara.
     school.sql("update tickets.tickets set issue = 2, holder_id = " + school.quoted(school.clara.user_id));

@@ -644,7 +644,7 @@ void check_site(diagnostics& checks)
         {"openssl", "s_client", "-connect", name + port, "-servername", name}, {}, std::chrono::seconds(15));
     const auto two_weeks =
         run_program({"openssl", "x509", "-noout", "-checkend", "1209600"}, handshake.output);
-    if (two_weeks.output.find("will expire") != std::string::npos)
+    if (two_weeks.output.contains("will expire"))
         checks.add({"TLS certificate expires within two weeks", "journalctl -u caddy -n 50",
             "tlscertificateexpiring"});
 }

@@ -71,7 +71,7 @@ std::vector<std::string> container_setting_errors(setting_values all, const std:
     if (const auto& secret = all["TOKEN_SECRET"]; !secret.empty()) {
         if (secret.size() < min_token_secret_size)
             out.emplace_back("TOKEN_SECRET must have at least 32 characters");
-        else if (all["SECRET_KEY"].find(secret) != std::string::npos)
+        else if (all["SECRET_KEY"].contains(secret))
             out.emplace_back("TOKEN_SECRET must differ from SECRET_KEY, which every daemon knows");
     }
     if (const auto& site = all["APP_URL"]; !site.empty()) {

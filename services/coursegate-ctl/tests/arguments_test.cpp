@@ -68,7 +68,7 @@ TEST_CASE("a URL without user or password is rejected without being shown")
         const auto login = login_of(url);
         REQUIRE_FALSE(login.has_value());
         CHECK(login.error().code == base::errc::malformed);
-        CHECK(login.error().detail.find("secret") == std::string::npos);
+        CHECK(!login.error().detail.contains("secret"));
     }
 }
 
@@ -92,7 +92,7 @@ TEST_CASE("invalid arguments are rejected by name")
     CHECK(usage_error_of({"--once"}) == "unknown option --once");
     CHECK(usage_error_of({"--limit", "many"}) == "--limit must be an integer, not 'many'");
     CHECK(usage_error_of({"--limit", "3x"}) == "--limit must be an integer, not '3x'");
-    CHECK(usage_error_of({"--limit", "99999999999999999999"}).find("an integer") != std::string::npos);
+    CHECK(usage_error_of({"--limit", "99999999999999999999"}).contains("an integer"));
     CHECK(usage_error_of({"--limit", "0"}) == "--limit must be at least 1, not 0");
     CHECK(usage_error_of({"--limit", "1"}) == "(none)");
 }
@@ -185,8 +185,8 @@ TEST_CASE("--help names what a command takes")
     for (const auto& command : all_commands()) {
         CHECK(command.usage.starts_with(command.name));
         if (command.name == "dead-letters")
-            CHECK(command.usage.find("dead-letters show QUEUE [--limit N]") != std::string::npos);
+            CHECK(command.usage.contains("dead-letters show QUEUE [--limit N]"));
         if (command.name == "demo")
-            CHECK(command.usage.find("--once") == std::string::npos);
+            CHECK(!command.usage.contains("--once"));
     }
 }

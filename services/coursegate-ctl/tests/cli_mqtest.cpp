@@ -33,7 +33,7 @@ struct command_result
     int code = -1;
     std::string output;
 
-    bool contains(const std::string& text) const { return output.find(text) != std::string::npos; }
+    bool contains(const std::string& text) const { return output.contains(text); }
 };
 
 amqp::topology single_queue_topology(const std::string& name)
@@ -280,8 +280,7 @@ TEST_CASE("status reports problems by exit code and output", "[with-all]")
     REQUIRE(report["missed"].size() == 1);
     CHECK(report["missed"][0]["event"] == "lesson_passed.v1");
     CHECK(report["missed"][0]["count"] == 2);
-    CHECK(
-        report["missed"][0]["queues"].get<std::string>().find("web-gateway.event-log") != std::string::npos);
+    CHECK(report["missed"][0]["queues"].get<std::string>().contains("web-gateway.event-log"));
     CHECK(shell.run_ctl({"status"}, database.url()).contains("NOT OK: 2 × lesson_passed.v1"));
     // Inspecting did not consume them.
     CHECK(shell.inspect().drain(shell.queue_name("unrouted"), 10).size() == 3);
@@ -296,7 +295,7 @@ TEST_CASE("status reports problems by exit code and output", "[with-all]")
     workers.reset();
     amqp::delete_topology(shell.broker.settings(), single_queue_topology(work));
     report = status(3);
-    CHECK(report["missing"].dump().find(shell.queue_name("events")) != std::string::npos);
+    CHECK(report["missing"].dump().contains(shell.queue_name("events")));
     database.sql("insert into guests.lookup_key (key_ciphertext) values ('\\x0102030405060708')");
     const auto unhealthy =
         shell.run_ctl({"doctor"}, database.url(), {{"SECRET_KEY", base::to_base64(std::string(32, 'k'))}});
@@ -531,7 +530,7 @@ TEST_CASE("SECRET_KEY is rotated step by step when the daemons are restarted man
     CHECK(setting().ends_with("," + old));
     CHECK(restart_daemon() == lookup_hmac);
     CHECK(rotate().contains("the old key is no longer in use"));
-    CHECK(setting().find(',') == std::string::npos);
+    CHECK(!setting().contains(','));
     CHECK(setting() != old);
     CHECK(restart_daemon() == lookup_hmac);
     std::filesystem::remove(file);

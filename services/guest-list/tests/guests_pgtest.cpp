@@ -119,7 +119,7 @@ public:
     }
     bool page_contains(const site::visitor& viewer, const std::string& path, const std::string& text)
     {
-        return gateway.get(viewer, path).text.find(text) != std::string::npos;
+        return gateway.get(viewer, path).text.contains(text);
     }
 
     // Simulates web-gateway's event about an account change.
@@ -245,7 +245,7 @@ TEST_CASE("an invitation does not reveal accounts: it is pending until accepted 
     const auto path = "/invitations/" +
                       school.query_value("select guest_id from guests.guests where email like 'anna%'") +
                       "/accept";
-    CHECK(school.gateway.get(anna, "/invitations").text.find(path) != std::string::npos);
+    CHECK(school.gateway.get(anna, "/invitations").text.contains(path));
     CHECK(school.gateway.post(school.clara, path, {}).status == 404);
     if (GENERATE(true, false))
         for (int i = 0; i < 2; ++i) // pressed twice
@@ -266,7 +266,7 @@ TEST_CASE("the number of guests per course is limited")
     const auto more = school.gateway.call(
         school.clara, "POST", "/v1/guests", R"({"course_id": 5, "email": "new@example.org"})");
     CHECK(more.status == 409);
-    CHECK(more.text.find("can have up to 10000 guests") != std::string::npos);
+    CHECK(more.text.contains("can have up to 10000 guests"));
     CHECK(school.invite("7@example.org", "2090-01-31").status == 303);
 }
 
@@ -478,8 +478,8 @@ TEST_CASE("the link form reports validation errors, and creates one link when su
                 {"nonce", nonce}});
     };
     CHECK(send("5", "0", "").status == 422);
-    CHECK(send("5", "1001", "").text.find("value=\"1001\"") != std::string::npos);
-    CHECK(send("5", "3", "2001-01-31").text.find("must be today or later") != std::string::npos);
+    CHECK(send("5", "1001", "").text.contains("value=\"1001\""));
+    CHECK(send("5", "3", "2001-01-31").text.contains("must be today or later"));
     CHECK(send("6", "3", "").status == 404);
     for (int i = 0; i < 2; ++i)
         CHECK(send("5", "3", "2089-01-31").status == 303);
@@ -490,7 +490,7 @@ TEST_CASE("the link form reports validation errors, and creates one link when su
                " select gen_random_uuid(), 5, '', 1 from generate_series(2, 200)");
     CHECK(
         school.gateway.call(school.clara, "POST", "/v1/guest-links", R"({"course_id": 5, "usage_limit": 1})")
-            .text.find("up to 200") != std::string::npos);
+            .text.contains("up to 200"));
 }
 
 TEST_CASE(
@@ -510,7 +510,7 @@ TEST_CASE(
         texts.push_back(text);
     }
     CHECK(texts[0] == texts[1]);
-    CHECK(texts[0].find("the invitation yourself") != std::string::npos);
+    CHECK(texts[0].contains("the invitation yourself"));
     CHECK_FALSE(school.page_contains(school.anonymous_visitor(), paths[1], "olga@"));
 
     const auto at_home = school.new_visitor("olga@home.example.org");

@@ -204,8 +204,7 @@ TEST_CASE("staff see unlock latency; the public sees component status and outage
     CHECK(health.find("50 %") != health.npos);
     CHECK(health.find("Loops") != health.npos);
 
-    CHECK(fixture.gateway.get(fixture.anonymous, "/status").text.find("All systems operational") !=
-          std::string::npos);
+    CHECK(fixture.gateway.get(fixture.anonymous, "/status").text.contains("All systems operational"));
     CHECK(fixture.gateway.get(fixture.anonymous, "/status/indicator").status == 200);
     const auto load = [](db::transaction& tx) {
         return find_failing_components(tx, std::chrono::seconds(60));
@@ -219,14 +218,12 @@ TEST_CASE("staff see unlock latency; the public sees component status and outage
     const auto broken = fixture.in_transaction(load);
     CHECK(broken == std::set<status_component>{status_component::boomstream, status_component::videos});
     fixture.in_transaction([&](db::transaction& tx) { record_outages(tx, broken); });
-    CHECK(fixture.gateway.get(fixture.anonymous, "/status").text.find("New videos will unlock later") !=
-          std::string::npos);
+    CHECK(fixture.gateway.get(fixture.anonymous, "/status").text.contains("New videos will unlock later"));
     CHECK(fixture.gateway.get(fixture.anonymous, "/status/indicator").status == 503);
     CHECK_THAT(fixture.gateway.get(fixture.admin, "/admin/health").text,
         Catch::Contains("data-broken") && Catch::Contains(R"(class="alert bad" id="outage-boomstream")"));
     fixture.in_transaction([](db::transaction& tx) { record_outages(tx, {}); });
-    CHECK(fixture.gateway.get(fixture.anonymous, "/status").text.find("Incidents in the last 30 days") !=
-          std::string::npos);
+    CHECK(fixture.gateway.get(fixture.anonymous, "/status").text.contains("Incidents in the last 30 days"));
 }
 
 TEST_CASE("a cohort that waits for its videos is no outage while its queue moves")

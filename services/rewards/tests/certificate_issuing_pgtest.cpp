@@ -289,7 +289,7 @@ TEST_CASE(
     CHECK(third.code == first.code);
     CHECK(school.verification_result(first.jws) == "replaced");
     CHECK(school.revocation_list().size() == 2);
-    CHECK(school.revocation_list().dump().find(first.code) == std::string::npos);
+    CHECK(!school.revocation_list().dump().contains(first.code));
 
     // A new key changes no document. After a theft all are re-signed. What a thief signs never verifies.
     const auto stolen =
@@ -312,7 +312,7 @@ TEST_CASE(
     CHECK(school.verification_result(third.jws) == "replaced");
     const auto reissued = school.gateway.get(school.anonymous_visitor(), file).text;
     CHECK(school.verification_result(reissued) == "genuine");
-    CHECK(jose::split_jws(reissued)->header.find("/keys/3") != std::string::npos);
+    CHECK(jose::split_jws(reissued)->header.contains("/keys/3"));
     CHECK(school.notifications_of(anna) == "ready");
 
     school.delete_account(anna, school.sql_quoted(twin.user_id));

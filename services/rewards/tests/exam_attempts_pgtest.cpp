@@ -62,7 +62,7 @@ public:
     }
     bool page_contains(const site::visitor& viewer, const char* text)
     {
-        return gateway.get(viewer, page).text.find(text) != std::string::npos;
+        return gateway.get(viewer, page).text.contains(text);
     }
     void tick_clock()
     {

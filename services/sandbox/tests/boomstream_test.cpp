@@ -53,16 +53,15 @@ TEST_CASE("GET with the key in the query returns XML, and echoes the key")
     const auto response = sandbox.send("GET", "/api/ppv/addbuyer?apikey=sandbox-key&" + plain_query);
     REQUIRE(response.status == 200);
     CHECK(response.headers.get("Content-Type")->starts_with("text/xml"));
-    CHECK(response.body.find("<Response>") != std::string::npos);
-    CHECK(response.body.find("<Items><Item><Hash>") != std::string::npos);
-    CHECK(response.body.find("<Status>Success</Status><Version>1.0</Version>") != std::string::npos);
-    CHECK(response.body.find("<RequestURI>/api/ppv/addbuyer?apikey=sandbox-key&amp;code=SBXGROUP") !=
-          std::string::npos);
+    CHECK(response.body.contains("<Response>"));
+    CHECK(response.body.contains("<Items><Item><Hash>"));
+    CHECK(response.body.contains("<Status>Success</Status><Version>1.0</Version>"));
+    CHECK(response.body.contains("<RequestURI>/api/ppv/addbuyer?apikey=sandbox-key&amp;code=SBXGROUP"));
     const auto list = sandbox.send("GET", "/api/ppv/listbuyers?apikey=sandbox-key&code=SBXGROUP");
-    CHECK(list.body.find("<Items><Item><Email>a@example.org</Email><Phone/><Hash>") != std::string::npos);
-    CHECK(list.body.find(
-              "<AccessStartDate/><Recovery>20</Recovery><DatePurchase>2026-01-02 06:04:05</DatePurchase>"
-              "<IsManual>1</IsManual></Item></Items>") != std::string::npos);
+    CHECK(list.body.contains("<Items><Item><Email>a@example.org</Email><Phone/><Hash>"));
+    CHECK(list.body.contains(
+        "<AccessStartDate/><Recovery>20</Recovery><DatePurchase>2026-01-02 06:04:05</DatePurchase>"
+        "<IsManual>1</IsManual></Item></Items>"));
     const auto as_json = sandbox.send("GET", "/api/ppv/listbuyers?format=json&ver=1.1&code=SBXGROUP", {},
         {{"Authorization", "Bearer sandbox-key"}});
     CHECK(as_json.value["Items"][0]["Recovery"] == "20"); // a text here
@@ -250,7 +249,7 @@ TEST_CASE("the player plays for a buyer and is restricted for everybody else, al
         const auto offset = response.body.find("data-state=\"") + 12;
         return response.body.substr(offset, response.body.find('"', offset) - offset);
     };
-    CHECK(sandbox.send("GET", "/V1855854").body.find("data-state=\"no_code\"") != std::string::npos);
+    CHECK(sandbox.send("GET", "/V1855854").body.contains("data-state=\"no_code\""));
     CHECK(open("phone", "000000000") == "wrong_code");
     CHECK(open("phone") == "plays");
     CHECK(open("phone", "123-456-789") == "plays");
@@ -281,7 +280,7 @@ TEST_CASE("a video's reported length is that of the file that it plays, which is
             return static_cast<int>(out);
         };
         CHECK(number_at(20) / number_at(16) == video.seconds);
-        CHECK(file.find("mp4a") != std::string::npos); // it has sound
+        CHECK(file.contains("mp4a")); // it has sound
         const auto part = sandbox.send("GET", path, {}, {{"Range", "bytes=4-7"}});
         CHECK((part.status == 206 && part.body == "ftyp"));
         CHECK(sandbox.send("GET", path, {}, {{"Range", "bytes=100-"}}).body == file.substr(100));
@@ -307,11 +306,9 @@ TEST_CASE("the player can refuse other domains, and can depend on its cookie")
     CHECK(activations_left() == 18);
 
     sandbox.call_control("PUT", "settings", {{"allowed_domain", ""}, {"player_cookie", "required"}});
-    CHECK(
-        sandbox.send("GET", url + "&exchanged=1").body.find("data-state=\"no_cookie\"") != std::string::npos);
+    CHECK(sandbox.send("GET", url + "&exchanged=1").body.contains("data-state=\"no_cookie\""));
     for (int visit = 0; visit < 2; ++visit)
-        CHECK(sandbox.send("GET", url, {}, {{"Cookie", "device=555555555"}}).body.find("<video") !=
-              std::string::npos);
+        CHECK(sandbox.send("GET", url, {}, {{"Cookie", "device=555555555"}}).body.contains("<video"));
     CHECK(activations_left() == 17);
 }
 

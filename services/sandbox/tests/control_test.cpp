@@ -209,8 +209,8 @@ TEST_CASE("keys and codes never show in counters or recent calls")
     sandbox.send("GET", "/V1859688?id_recovery=123456789");
     const auto shown =
         sandbox.call_control("GET", "calls").body + sandbox.call_control("GET", "counters").body;
-    CHECK(shown.find("sandbox-key") == std::string::npos);
-    CHECK(shown.find("123456789") == std::string::npos);
+    CHECK(!shown.contains("sandbox-key"));
+    CHECK(!shown.contains("123456789"));
 }
 
 TEST_CASE("students are made with ids in a row, or as given, some lessons already passed")
@@ -379,9 +379,9 @@ TEST_CASE("the page and its files come with their content types and a strict pol
         CHECK(response.headers.get("Content-Security-Policy")->starts_with("default-src 'self'"));
     }
     const auto page = sandbox.send("GET", "/").body;
-    CHECK(page.find("style=") == std::string::npos);
-    CHECK(page.find("<script>") == std::string::npos);
-    CHECK(page.find("https://") == std::string::npos);
+    CHECK(!page.contains("style="));
+    CHECK(!page.contains("<script>"));
+    CHECK(!page.contains("https://"));
     CHECK(sandbox.call_control("GET", "counters").value["total"]["boomstream"] == 0);
 }
 

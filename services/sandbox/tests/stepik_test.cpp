@@ -65,7 +65,7 @@ TEST_CASE("consent gives the application a single-use authorization code")
                                         "&redirect_uri=https%3A%2F%2Fwatch.example.org%2Fback";
     const auto page = sandbox.send("GET", "/oauth2/authorize/?" + authorize_query);
     REQUIRE(page.status == 200);
-    CHECK(page.body.find("name=\"state\" value=\"a&amp;b\"") != std::string::npos);
+    CHECK(page.body.contains("name=\"state\" value=\"a&amp;b\""));
     CHECK(sandbox.send("GET", "/oauth2/authorize/?response_type=code&client_id=nobody").status == 400);
 
     const auto denied =
@@ -110,10 +110,10 @@ TEST_CASE("consent gives the application a single-use authorization code")
 
     // The page lists who there is; a button is enough.
     const auto id = std::to_string(student);
-    CHECK(page.body.find("name=\"allow\" value=\"" + id + "\"") != std::string::npos);
-    CHECK(page.body.find("author@example.org") != std::string::npos);
+    CHECK(page.body.contains("name=\"allow\" value=\"" + id + "\""));
+    CHECK(page.body.contains("author@example.org"));
     const auto chosen = sandbox.send("POST", "/oauth2/authorize/", authorize_query + "&user=&allow=" + id);
-    CHECK(chosen.headers.get("Location").value_or("").find("?code=") != std::string::npos);
+    CHECK(chosen.headers.get("Location").value_or("").contains("?code="));
     CHECK(chosen.headers.get("Set-Cookie") == "student=" + id + "; Path=/; SameSite=Lax");
     const auto empty = sandbox.send("POST", "/oauth2/authorize/", authorize_query + "&user=&allow=1");
     CHECK(empty.headers.get("Location") == "https://watch.example.org/back?error=access_denied&state=a%26b");
@@ -130,7 +130,7 @@ TEST_CASE("links to Stepik's and Telegram's pages open the sandbox's own pages")
     CHECK(sandbox.send("GET", "/another_bot").status == 404);
     const auto applications = sandbox.send("GET", "/oauth2/applications/");
     for (const auto* word : {"247644", "sandbox-client", "sandbox-secret", "sandbox-key"})
-        CHECK(applications.body.find(word) != std::string::npos);
+        CHECK(applications.body.contains(word));
 }
 
 TEST_CASE("a token is good until it expires or is revoked")

@@ -231,7 +231,7 @@ TEST_CASE("a bot may send its arguments in any supported encoding")
               .body == png);
     const auto shown =
         sandbox.call_control("GET", "calls").body + sandbox.call_control("GET", "counters").body;
-    CHECK(shown.find("known-to-everyone") == std::string::npos);
+    CHECK(!shown.contains("known-to-everyone"));
 }
 
 TEST_CASE("invalid bot calls get Telegram's error messages")

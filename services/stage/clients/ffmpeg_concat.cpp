@@ -193,14 +193,14 @@ int playlist_seconds(const std::string& playlist)
 // ffmpeg may report a full disk and still end with 0.
 bool ran_out_of_disk(const process_result& run)
 {
-    return run.errors.find("No space left") != std::string::npos;
+    return run.errors.contains("No space left");
 }
 
 // Such a failure must not skip the segment, because skipped segments are deleted. A decoder without memory drops
 // frames, and ffmpeg may still end with 0.
 bool ran_out_of_resources(const process_result& run)
 {
-    const auto errors_contain = [&](const char* text) { return run.errors.find(text) != std::string::npos; };
+    const auto errors_contain = [&](const char* text) { return run.errors.contains(text); };
     return run.status == 128 + SIGKILL || ran_out_of_disk(run) || errors_contain("Cannot allocate memory") ||
            errors_contain("get_buffer() failed") || errors_contain("malloc of size");
 }

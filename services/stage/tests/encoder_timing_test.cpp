@@ -112,6 +112,6 @@ TEST_CASE("hiccups, breaks and missed readings raise no alarm", "[studio]")
         encoder.read();
     }
     encoder.send(whole_seconds(10));
-    CHECK(encoder.speeds.find('s') == std::string::npos);
+    CHECK(!encoder.speeds.contains('s'));
     CHECK(encoder.keyframes.find_first_not_of('1', 1) == std::string::npos);
 }

@@ -11,9 +11,8 @@ namespace {
 
 bool has_problem_metric(const std::string& problem)
 {
-    return coursegate::metrics::render_prometheus().find(
-               "coursegate_stepik_course_problem{course=\"247644\",problem=\"" + problem + "\"} 1") !=
-           std::string::npos;
+    return coursegate::metrics::render_prometheus().contains(
+        "coursegate_stepik_course_problem{course=\"247644\",problem=\"" + problem + "\"} 1");
 }
 
 } // namespace

@@ -103,7 +103,7 @@ struct chat_fixture : testkit::database
 
 bool mentions(const std::string& text, const std::string& part)
 {
-    return text.find(part) != std::string::npos;
+    return text.contains(part);
 }
 
 // The values of all buttons, in order.

@@ -20,7 +20,7 @@ async::task<response> draft_broadcast_to_all(staff_fixture& fixture, std::string
     const auto courses = co_await fixture.press_button(author, "cast_new");
     const auto text_wanted =
         co_await fixture.press_button(author, staff_fixture::button_data(courses, "All students"));
-    CHECK(staff_fixture::text_of(text_wanted).find("Markdown") != std::string::npos);
+    CHECK(staff_fixture::text_of(text_wanted).contains("Markdown"));
     co_return co_await fixture.send_text(author, std::move(text));
 }
 
@@ -59,8 +59,7 @@ TEST_CASE("an author previews a broadcast, and each student gets it once")
         const std::string expected_text =
             "<b>Python &lt;3</b>\n\nA &lt;b&gt;new&lt;/b&gt; lesson &amp; more\n\nReply to: author11@example.org";
         CHECK(confirmation.replies[0].content.html == expected_text);
-        CHECK(confirmation.replies[1].content.html.find("200 students: 196 via Telegram, 4 unreachable") !=
-              std::string::npos);
+        CHECK(confirmation.replies[1].content.html.contains("200 students: 196 via Telegram, 4 unreachable"));
         CHECK(fixture.query_number("select count(*) from telegram.messages") == 0);
 
         broadcaster worker(fixture.loop.get_executor(), *fixture.ctx);
@@ -76,7 +75,7 @@ TEST_CASE("an author previews a broadcast, and each student gets it once")
         });
         REQUIRE(has_started);
         CHECK(fixture.query_value("select body from telegram.messages where priority = 2 limit 1")
-                  .find("new&lt;/b&gt; lesson") != std::string::npos);
+                .contains("new&lt;/b&gt; lesson"));
         simulate_sending(fixture, 1, "refused");
         fixture.sql(
             "update telegram.chats set unreachable_at = now() where chat_id = (select chat_id from telegram.messages"
@@ -104,15 +103,14 @@ TEST_CASE("an author previews a broadcast, and each student gets it once")
                 "select string_agg(chat_id::text, ' ') from telegram.messages where not_before > now() + interval '1 hour'") ==
             "1004"); // sleeps
         // The confirmation message is edited to show the result.
-        CHECK(
-            fixture
+        CHECK(fixture
                 .query_value(
                     "select body from telegram.messages where priority = 0 and key like '%/progress/%' order by id "
                     "desc limit 1")
-                .find("Sent: 194 via Telegram, 5 unreachable, 1 failed or unconfirmed") != std::string::npos);
+                .contains("Sent: 194 via Telegram, 5 unreachable, 1 failed or unconfirmed"));
         const auto last = co_await fixture.press_button(author, "cast_list");
-        CHECK(staff_fixture::text_of(last).find("194 of 200") != std::string::npos);
-        CHECK(staff_fixture::text_of(last).find(escape_html("author11@example.org")) != std::string::npos);
+        CHECK(staff_fixture::text_of(last).contains("194 of 200"));
+        CHECK(staff_fixture::text_of(last).contains(escape_html("author11@example.org")));
     });
 }
 
@@ -258,7 +256,7 @@ TEST_CASE("a photo is not broadcast: the author is asked for text, and the promp
         const auto rejection = co_await fixture.handle_update(author, std::move(photo));
         CHECK(staff_fixture::text_of(rejection) == "I can only read text. Please send a text message.\n");
         const auto confirmation = co_await fixture.send_text(author, "Hello");
-        CHECK(staff_fixture::text_of(confirmation).find("10 students: 10 via Telegram") != std::string::npos);
+        CHECK(staff_fixture::text_of(confirmation).contains("10 students: 10 via Telegram"));
     });
 }
 
@@ -285,16 +283,14 @@ TEST_CASE("a broadcast can be for those who have not passed a lesson, or were no
             author, staff_fixture::button_data(audience_prompt, "Have not passed"));
         co_await fixture.press_button(author, staff_fixture::button_data(lessons, "Loops & more"));
         const auto confirmation = co_await fixture.send_text(author, "You can do it");
-        CHECK(staff_fixture::text_of(confirmation).find("Have not passed “Loops &amp; more” yet") !=
-              std::string::npos);
-        CHECK(staff_fixture::text_of(confirmation).find("7 students: 7 via Telegram") != std::string::npos);
+        CHECK(staff_fixture::text_of(confirmation).contains("Have not passed “Loops &amp; more” yet"));
+        CHECK(staff_fixture::text_of(confirmation).contains("7 students: 7 via Telegram"));
         // Telegram's apps cut what is too long: neither the beginning nor the rest is taken for the message.
         co_await fixture.press_button(author, staff_fixture::button_data(confirmation, "Rewrite message"));
         const auto beginning = co_await fixture.send_text(author, std::string(3001, 'x'));
-        CHECK(staff_fixture::text_of(beginning).find("too long. The limit is 3,000 characters") !=
-              std::string::npos);
+        CHECK(staff_fixture::text_of(beginning).contains("too long. The limit is 3,000 characters"));
         const auto second_part_reply = co_await fixture.send_text(author, "the rest");
-        CHECK(staff_fixture::text_of(second_part_reply).find("I am a bot") != std::string::npos);
+        CHECK(staff_fixture::text_of(second_part_reply).contains("I am a bot"));
         co_await fixture.press_button(author, staff_fixture::button_data(beginning, "Rewrite message"));
         const auto retry_reply = co_await fixture.send_text(author, "Short");
         CHECK(retry_reply.replies.size() == 2);

@@ -57,7 +57,7 @@ TEST_CASE("the daemon runs without a bot, for email only")
 TEST_CASE("a token for Telegram's test environment is rejected")
 {
     const auto output = config_errors({{"TELEGRAM_BOT_TOKEN", "1:aaaa/test"}});
-    CHECK(output.find("TELEGRAM_BOT_TOKEN: expected a token") != std::string::npos);
+    CHECK(output.contains("TELEGRAM_BOT_TOKEN: expected a token"));
 }
 
 TEST_CASE("all configuration errors are reported together")
@@ -67,5 +67,5 @@ TEST_CASE("all configuration errors are reported together")
             {"TELEGRAM_BOT_COURSES", "x"}, {"TELEGRAM_BOTS", "main,Dev"}, {"MAIL_FROM", "a@example.org"}});
     for (const auto* part : {"same token", "'x' is not a valid course ID", "'main' must be a unique name",
              "'Dev'", "GATEWAY_TOKEN", "SMTP_URL is missing"})
-        CHECK(output.find(part) != std::string::npos);
+        CHECK(output.contains(part));
 }

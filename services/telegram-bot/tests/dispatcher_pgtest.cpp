@@ -95,13 +95,13 @@ TEST_CASE("a failing handler is retried, then the user is notified and the chat 
         fixture.send_text_as_user(ann, "next");
         co_await fixture.wait_until([&] { return fixture.received_texts(ann).size() == 2; });
         const auto received = fixture.received_texts(ann);
-        CHECK(received[0].find("on our end") != std::string::npos);
+        CHECK(received[0].contains("on our end"));
         CHECK(received[1] == "next");
         CHECK(
             fixture.query_value("select failure from telegram.updates where failure is not null") == "a bug");
         const auto kept = fixture.query_value("select body from telegram.updates where failure is not null");
-        CHECK(kept.find("/fail link_") != std::string::npos);
-        CHECK(kept.find("0123456789abcdef") == std::string::npos); // an invitation would still be good
+        CHECK(kept.contains("/fail link_"));
+        CHECK(!kept.contains("0123456789abcdef")); // an invitation would still be good
         CHECK(fixture.query_number("select max(attempt_count) from telegram.updates") == 4);
     });
 }
@@ -120,8 +120,8 @@ TEST_CASE("an unavailable dependency is waited for, and the user is notified onc
         fixture.sql("update telegram.updates set received_at = received_at - interval '1 hour'");
         co_await fixture.wait_until([&] { return fixture.received_texts(ann).size() == 2; });
         const auto received = fixture.received_texts(ann);
-        CHECK(received[0].find("longer than usual") != std::string::npos);
-        CHECK(received[1].find("on our end") != std::string::npos);
+        CHECK(received[0].contains("longer than usual"));
+        CHECK(received[1].contains("on our end"));
     });
 }
 

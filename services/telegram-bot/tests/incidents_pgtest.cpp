@@ -53,11 +53,11 @@ TEST_CASE("course staff are notified once of a problem and once of its resolutio
             1);
         const auto text = fixture.query_value("select body from telegram.messages where chat_id = 11");
         INFO(text);
-        CHECK(text.find("Python &lt;3") != std::string::npos);
-        CHECK(text.find("3 videos are waiting to be unlocked") != std::string::npos);
-        CHECK(text.find("Wrong &lt;key&gt;.") != std::string::npos);
+        CHECK(text.contains("Python &lt;3"));
+        CHECK(text.contains("3 videos are waiting to be unlocked"));
+        CHECK(text.contains("Wrong &lt;key&gt;."));
         CHECK(fixture.query_value("select body from telegram.messages where chat_id = 13")
-                  .find("ждут 3 видео") != std::string::npos);
+                .contains("ждут 3 видео"));
         fixture.sql(
             "update telegram.messages set state = 'sent', done_at = now(), message_id = 900 + chat_id");
 
@@ -65,8 +65,8 @@ TEST_CASE("course staff are notified once of a problem and once of its resolutio
         fixture.responses["GET /v1/failures"]["failures"] = nlohmann::json::array();
         const auto stuck = co_await fixture.press_button(11, "staff_incident");
         CHECK(stuck.replies.at(0).edited_message_id == 0);
-        CHECK(staff_fixture::text_of(stuck).find("Boomstream is rejecting") != std::string::npos);
-        CHECK(staff_fixture::text_of(stuck).find("No problems found") == std::string::npos);
+        CHECK(staff_fixture::text_of(stuck).contains("Boomstream is rejecting"));
+        CHECK(!staff_fixture::text_of(stuck).contains("No problems found"));
 
         // More students are affected: the same message is edited, at most once a minute.
         fixture.sql(
@@ -99,7 +99,7 @@ TEST_CASE("course staff are notified once of a problem and once of its resolutio
         CHECK(count_messages(fixture) == 6);
         const auto end = fixture.query_value(
             "select body from telegram.messages where chat_id = 11 order by id desc limit 1");
-        CHECK(end.find("Resolved after") != std::string::npos);
+        CHECK(end.contains("Resolved after"));
         CHECK(fixture.query_number(
                   "select (body::jsonb #>> '{reply_parameters,message_id}')::bigint from telegram.messages"
                   " where chat_id = 11 order by id desc limit 1") == 911);

@@ -536,8 +536,7 @@ TEST_CASE("/help shows the FAQ and forwards an unlinked user's question", "[tele
     fixture.responses.push_back(http::response::json(201, {{"question_id", id}}));
     const auto sent = fixture.run_handler(handler_for(*fixture.ctx, update), update);
     CHECK_THAT(render_as_text(sent), Contains("You will get a reply in this chat"));
-    CHECK((render_as_text(sent).find("left out the attachment") != std::string::npos) ==
-          update.update.is_caption);
+    CHECK((render_as_text(sent).contains("left out the attachment")) == update.update.is_caption);
     CHECK_THAT(fixture.calls.back().body, Contains("How much?"));
     CHECK(fixture.calls.back().route + fixture.calls.back().key ==
           "POST /v1/chat-questions" + update.idempotency_key());

@@ -376,7 +376,7 @@ TEST_CASE("a user who disabled notifications gets only urgent ones", "[with-all]
     const mail_server server;
     fixture.send_next_email(server);
     REQUIRE(server.emails().size() == 1);
-    CHECK(server.emails()[0].find("/profile") == std::string::npos); // nothing there switches it off
+    CHECK(!server.emails()[0].contains("/profile")); // nothing there switches it off
 }
 
 TEST_CASE("a topic that is off silences both channels, and nothing silences a receipt", "[with-all]")

@@ -35,7 +35,7 @@ TEST_CASE("an unlocked video is announced once, however often its grants and eve
         fixture.count_rows("telegram.messages where bot = 'main' and chat_id = 900 and priority = 1") == 1);
     CHECK(fixture.last_message() == "🎬 <b>The video for “Lesson &lt;501&gt;” is unlocked</b>");
     CHECK(fixture.query_value("select body from telegram.messages")
-              .find("https://example.org/app/watch/501/next") != std::string::npos);
+            .contains("https://example.org/app/watch/501/next"));
     CHECK(fixture.count_rows("telegram.v_notifications") == 0);
 
     fixture.simulate_send_outcome("sent");
@@ -158,7 +158,7 @@ TEST_CASE("a lesson is announced when all its parts are unlocked, but not if it 
     fixture.unlock_lesson(501, events::call_priority::fresh, "SECOND");
     fixture.advance_time(3s);
     fixture.notify_due_students();
-    CHECK(fixture.last_message().find("Lesson &lt;501&gt;") != std::string::npos);
+    CHECK(fixture.last_message().contains("Lesson &lt;501&gt;"));
 }
 
 TEST_CASE("no notification is sent after the student has left the course or access has expired")
@@ -218,7 +218,7 @@ TEST_CASE("a student with unlocked videos gets one expiry reminder, by the bot o
     CHECK(fixture.last_message().starts_with(
         "⏳ <b>Your access to the videos in “C++ &amp; more” expires on "));
     CHECK(fixture.query_value("select subject from telegram.mail_queue")
-              .find("Видео курса «C++ & more» закроются") != std::string::npos);
+            .contains("Видео курса «C++ & more» закроются"));
     fixture.simulate_send_outcome("refused");
     send_reminders_now();
     send_reminders_now();
@@ -265,9 +265,9 @@ TEST_CASE("a user who has blocked the bot is notified by email, once")
     fixture.send_next_email(server); // there is none
     REQUIRE(server.emails().size() == 1);
     const auto email = server.emails()[0];
-    CHECK(email.find("To: <s900@example.org>") != std::string::npos);
-    CHECK(email.find("https://example.org/lessons/501") != std::string::npos);
-    CHECK(email.find("https://example.org/profile") != std::string::npos); // how to switch it off
+    CHECK(email.contains("To: <s900@example.org>"));
+    CHECK(email.contains("https://example.org/lessons/501"));
+    CHECK(email.contains("https://example.org/profile")); // how to switch it off
     CHECK(fixture.query_value("select string_agg(channel, ' ') from telegram.v_notifications") == "email");
 
     // The bot is not tried again.
@@ -346,7 +346,7 @@ TEST_CASE("notifications are held during quiet hours and sent together afterward
     fixture.advance_time(2h + 1min);
     fixture.notify_due_students();
     REQUIRE(fixture.count_rows("telegram.messages") == 1);
-    CHECK(fixture.last_message().find("2 new videos unlocked") != std::string::npos);
+    CHECK(fixture.last_message().contains("2 new videos unlocked"));
 }
 
 TEST_CASE("a notification stores the recipient's next quiet hours in case it is delayed")
@@ -420,8 +420,7 @@ TEST_CASE("a notification is in the student's language")
     fixture.unlock_lesson_for(boris, 502);
     fixture.advance_time(3s);
     fixture.notify_due_students();
-    CHECK(fixture.last_message().find(language == "ru" ? "Открылось 2 видео" : "Відкрилося 2 відео") !=
-          std::string::npos);
+    CHECK(fixture.last_message().contains(language == "ru" ? "Открылось 2 видео" : "Відкрилося 2 відео"));
 }
 
 TEST_CASE("several instances notify each student once")
@@ -510,7 +509,7 @@ TEST_CASE("the bot announces a changed sign-in method once if email cannot reach
     for (int i = 0; i < 2; ++i)
         fixture.run_on_loop([&]() -> async::task<void> { co_await notify_sign_in_changes(fixture.ctx); });
     REQUIRE(fixture.count_rows("telegram.messages") == 1);
-    CHECK(fixture.last_message().find("• API key created: a &lt;key&gt;") != std::string::npos);
+    CHECK(fixture.last_message().contains("• API key created: a &lt;key&gt;"));
 }
 
 TEST_CASE("an email waits while the student is on the site, and announces only unopened videos", "[telegram]")

@@ -312,14 +312,14 @@ TEST_CASE("a sign-in link is encrypted while queued, arrives intact, and is then
     encrypt_message_secret(outgoing, &instance::keys());
     add_to_send_queue(fixture, {outgoing});
     const std::string dump_query = "select string_agg(m::text, '') from telegram.messages m";
-    CHECK(fixture.query_value(dump_query).find("0123456789") == std::string::npos);
+    CHECK(!fixture.query_value(dump_query).contains("0123456789"));
     CHECK(fixture.query_number(
               "select count(*) from telegram.messages where secret_ciphertext is not null") == 1);
 
     drain_send_queue(fixture);
     CHECK(fixture.call_sandbox_control("GET", "telegram/chat?user=" + std::to_string(ann))
-              .dump()
-              .find("https://site.example/login/link?token=0123456789") != std::string::npos);
+            .dump()
+            .contains("https://site.example/login/link?token=0123456789"));
     CHECK(fixture.query_number(
               "select count(*) from telegram.messages where secret_ciphertext is not null") == 0);
     CHECK(fixture.query_number("select count(*) from telegram.messages where state = 'sent'") == 1);

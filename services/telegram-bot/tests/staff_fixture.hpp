@@ -186,7 +186,7 @@ public:
         for (const auto& s : response.replies)
             for (const auto& row : s.content.rows)
                 for (const auto& b : row)
-                    if (b.text.find(part) != std::string::npos)
+                    if (b.text.contains(part))
                         return b.value;
         FAIL("no button says " << part);
         return {};
@@ -196,7 +196,7 @@ public:
         for (const auto& s : response.replies)
             for (const auto& row : s.content.rows)
                 for (const auto& b : row)
-                    if (b.text.find(part) != std::string::npos)
+                    if (b.text.contains(part))
                         return true;
         return false;
     }

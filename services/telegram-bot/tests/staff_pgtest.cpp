@@ -12,7 +12,7 @@ const std::string request = "0198f3a0-0000-7000-8000-0000000000ff";
 
 bool contains(const std::string& text, const std::string& part)
 {
-    return text.find(part) != std::string::npos;
+    return text.contains(part);
 }
 
 // What the gateway knows: Anna, whose lesson "Loops" is locked, and two causes of failure.

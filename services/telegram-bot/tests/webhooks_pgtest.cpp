@@ -47,8 +47,7 @@ TEST_CASE("a bot profile is set in three languages, and an invalid token is repo
                 fixture.call_sandbox_control("GET", "telegram/chat?user=" + std::to_string(ann));
             CHECK(chat["commands"][0]["description"] == description);
         }
-        co_await fixture.wait_until(
-            [&] { return bad_profile.check().detail.find("an invalid token") != std::string::npos; });
+        co_await fixture.wait_until([&] { return bad_profile.check().detail.contains("an invalid token"); });
         co_await good_profile.stop();
         co_await bad_profile.stop();
     });

@@ -107,7 +107,7 @@ TEST_CASE("the explanation follows a grant through its states")
     CHECK(explain().at("/stage") == "pending");
     fixture.gateway.sql(
         "update fixture.v_provider_health set ok = false, problem = 'The key is not accepted.'");
-    CHECK(explain().at("/student/sentence").find("is not responding") != std::string::npos);
+    CHECK(explain().at("/student/sentence").contains("is not responding"));
     CHECK(explain().at("/ops/provider_problems/0") == "The key is not accepted.");
     fixture.set_grant_state("requested");
     CHECK(explain().at("/stage") == "requested");
@@ -118,7 +118,7 @@ TEST_CASE("the explanation follows a grant through its states")
     CHECK(explanation.at("/stage") == "retrying");
     CHECK(explanation.at("/trail/grants/0/provider_reason") == "Buyer limit reached");
     CHECK(explanation.at("/trail/grants/0/next_attempt_at") != "null");
-    CHECK(explanation.at("/student/sentence").find("in 2 min") != std::string::npos);
+    CHECK(explanation.at("/student/sentence").contains("in 2 min"));
     fixture.set_grant_state("failed", ", provider_reason", ", 'No such subscription'");
     CHECK(explain().at("/stage") == "needs_author");
     fixture.set_grant_state("confirmed", ", confirmed_at", ", '2026-01-07 00:00:02'");
@@ -197,7 +197,7 @@ TEST_CASE("connection problems are reported to operators and not blamed on the s
     const auto explanation = fixture.explain_access("user=" + fixture.anna + "&lesson=501&lang=en");
     CHECK(explanation.at("/stage") == "stepik_unreadable");
     CHECK(explanation.at("/ops/course_problems/0") == "The Stepik secret is wrong.");
-    CHECK(explanation.at("/student/sentence").find("cannot sync") != std::string::npos);
+    CHECK(explanation.at("/student/sentence").contains("cannot sync"));
 }
 
 TEST_CASE("the explanation uses the requested language, else the caller's, else the student's")
@@ -240,7 +240,7 @@ TEST_CASE("an invalid explanation request is rejected with the field name")
     gateway.add_course(6); // the same lessons in another course
     const auto both = gateway.call("GET", "/v1/access-explanation?lesson=501&" + user);
     CHECK(both.error_summary() == "409 course_ambiguous course");
-    CHECK(both.at("/message").find("5, 6") != std::string::npos);
+    CHECK(both.at("/message").contains("5, 6"));
     gateway.call("PUT", "/v1/courses/7", R"({"stepik_client_id": "a", "stepik_client_secret": "b"})");
     CHECK(refusal(user + "&lesson=501&course=7") == "409 structure_unknown course");
 }

@@ -71,7 +71,7 @@ TEST_CASE("an API key is created in the profile, shown once, and works until rev
     const auto row = school.gateway.last_audit();
     CHECK(row.at("/action") == "api_key.create");
     CHECK(row.at("/target") == "user/" + school.anna);
-    CHECK(row.text.find(key.substr(12)) == std::string::npos);
+    CHECK(!row.text.contains(key.substr(12)));
 
     const header_list args{{"Authorization", "Bearer " + key}};
     const auto own = school.gateway.call("GET", "/v1/me/dashboard", {}, args, /*with_token=*/false);

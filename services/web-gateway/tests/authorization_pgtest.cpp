@@ -32,7 +32,7 @@ struct attempt
 // Whether the route needs a token or an API key. A session is enough only for GET /v1/me and the routes below it.
 bool is_api_route(const std::string& route)
 {
-    return route.find(" /v1/") != std::string::npos && !route.starts_with("GET /v1/me");
+    return route.contains(" /v1/") && !route.starts_with("GET /v1/me");
 }
 
 struct authorization_fixture : classroom
@@ -383,8 +383,7 @@ struct authorization_fixture : classroom
             "POST /profile/second-factor/off", "GET /profile/second-factor/bot",
             "POST /profile/second-factor/bot"};
         return list.contains(route) || is_api_route(route) ||
-               route.find(" /app") !=
-                   std::string::npos; // the Mini App has tokens of its own: mini_app_pgtest
+               route.contains(" /app"); // the Mini App has tokens of its own: mini_app_pgtest
     }
 };
 
@@ -498,7 +497,7 @@ TEST_CASE("requests that were denied to others succeed for an authorized user", 
             send_attempt(hers ? school.browser : emil, route, route_attempt, hers ? anna_csrf : emil_csrf);
         INFO(page.text.substr(0, 300));
         CHECK(page.status < 400);
-        if (route.find(" /v1/") == std::string::npos) // the API returns it, and clients recognize its domain
+        if (!route.contains(" /v1/")) // the API returns it, and clients recognize its domain
             CHECK_FALSE(page.contains("no-mail.invalid"));
         CHECK((page.status != 302 || page.header("Location").find("/login") == std::string::npos));
         // Each download is recorded once; the table of all students, once for each course in it, because an author

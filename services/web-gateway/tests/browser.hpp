@@ -29,7 +29,7 @@ struct page_response
 
     std::string header(const std::string& name) const { return headers.get(name).value_or(""); }
     std::vector<std::string> cookies() const; // each Set-Cookie line
-    bool contains(const std::string& part) const { return text.find(part) != std::string::npos; }
+    bool contains(const std::string& part) const { return text.contains(part); }
     // The value of the hidden field; fails the test where there is none.
     std::string hidden_field(const std::string& name) const;
 };

@@ -93,7 +93,7 @@ page_response test_browser::send(
         const auto equals = line.find('=');
         const auto name = line.substr(0, equals);
         const auto value = line.substr(equals + 1, line.find(';') - equals - 1);
-        if (line.find("; Max-Age=0;") != std::string::npos)
+        if (line.contains("; Max-Age=0;"))
             cookies.erase(name);
         else
             cookies[name] = value;

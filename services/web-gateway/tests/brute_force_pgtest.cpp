@@ -128,8 +128,8 @@ TEST_CASE("failures are stored anonymously and purged after an hour; expired ses
     const auto kept =
         gateway.query_value("select string_agg(f::text, ' ') || string_agg(encode(account_hmac, 'escape') ||"
                             " encode(address_hmac, 'escape'), ' ') from accounts.sign_in_failures f");
-    CHECK(kept.find("secret") == std::string::npos);
-    CHECK(kept.find("127.0.0.1") == std::string::npos);
+    CHECK(!kept.contains("secret"));
+    CHECK(!kept.contains("127.0.0.1"));
 
     gateway.run([&]() -> async::task<void> { co_await purge_expired_rows(gateway.db()); });
     CHECK(gateway.count_rows("accounts.sign_in_failures") == 1);

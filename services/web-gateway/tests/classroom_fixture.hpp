@@ -162,7 +162,7 @@ inline std::string lesson_html(const page_response& page, int lesson)
 
 inline bool has(const std::string& text, const std::string& part)
 {
-    return text.find(part) != std::string::npos;
+    return text.contains(part);
 }
 
 } // namespace coursegate::web_gateway::tests

@@ -36,7 +36,7 @@ std::string config_errors(const settings& values)
 
 bool mentions(const std::string& text, const char* part)
 {
-    return text.find(part) != std::string::npos;
+    return text.contains(part);
 }
 
 } // namespace

@@ -59,7 +59,7 @@ TEST_CASE("a course is connected with encrypted keys that no response and no tab
     CHECK(created.at("/sweep_interval_seconds") == "60");
     CHECK(decrypt_column(gateway, "stepik_client_secret_ciphertext", "247644") == "hush-stepik");
     CHECK(decrypt_column(gateway, "boomstream_api_key_ciphertext", "247644") == "hush-boomstream");
-    CHECK(gateway.database_snapshot().find("hush") == std::string::npos);
+    CHECK(!gateway.database_snapshot().contains("hush"));
     CHECK(gateway.last_event("course_connected").at("/data") == R"({"course_id":247644,"source":"admin"})");
     CHECK(gateway.last_audit().at("/action") == "course.connect");
     CHECK(gateway.last_audit().at("/target") == "course/247644");
@@ -99,7 +99,7 @@ TEST_CASE("a course is connected with encrypted keys that no response and no tab
               200);
         CHECK(decrypt_column(gateway, "stepik_client_secret_ciphertext", "247644") == "hush-other");
         CHECK(gateway.last_audit().at("/after/stepik_client_secret") == "changed");
-        CHECK(gateway.database_snapshot().find("hush") == std::string::npos);
+        CHECK(!gateway.database_snapshot().contains("hush"));
         CHECK(gateway.count_events("course_connected") == 2);
         CHECK(gateway.call("PUT", "/v1/courses/247644", R"({"boomstream_api_key": "hush-third"})").status ==
               200);
@@ -267,7 +267,7 @@ TEST_CASE("a course reports that it is not synced yet, or has no Boomstream key"
     CHECK(course.at("/health/ok") == "false");
     CHECK(course.size("/health/problems") == 1);
     CHECK(course.at("/provider/ok") == "false");
-    CHECK(course.at("/provider/problem").find("Boomstream API key") != std::string::npos);
+    CHECK(course.at("/provider/problem").contains("Boomstream API key"));
 }
 
 TEST_CASE("the gateway's queries run against the real views of the other slices")

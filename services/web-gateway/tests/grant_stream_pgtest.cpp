@@ -74,9 +74,9 @@ TEST_CASE("the log keeps a notification without its values and QR codes")
     event.data = R"({"values":{"name":"Anna"},"details":"Anna","attachments":{"a.pdf":"/T/0123"},)"
                  R"("qr_codes":{"Ticket 1":"/T/0123"},"text":"Your ticket"})";
     const auto kept = to_feed_record(event).event;
-    CHECK(kept.find("Your ticket") != std::string::npos);
-    CHECK(kept.find("Anna") == std::string::npos);
-    CHECK(kept.find("/T/0123") == std::string::npos);
+    CHECK(kept.contains("Your ticket"));
+    CHECK(!kept.contains("Anna"));
+    CHECK(!kept.contains("/T/0123"));
 }
 
 TEST_CASE("a stream shows what happens from now on, with id, type and data")
@@ -87,8 +87,8 @@ TEST_CASE("a stream shows what happens from now on, with id, type and data")
         sse_client stream(gateway.executor(), gateway.port());
         const auto status = co_await stream.open("/v1/grants/stream", with_token);
         CHECK(status == "HTTP/1.1 200 OK");
-        CHECK(stream.head().find("text/event-stream") != std::string::npos);
-        CHECK(stream.head().find("Cache-Control: no-store") != std::string::npos);
+        CHECK(stream.head().contains("text/event-stream"));
+        CHECK(stream.head().contains("Cache-Control: no-store"));
         const bool follows =
             co_await testkit::eventually_async(20s, [&] { return gateway.feed().follower_count() == 1; });
         CHECK(follows);

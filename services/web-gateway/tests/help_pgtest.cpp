@@ -170,8 +170,7 @@ TEST_CASE("a question reaches support staff once, and the student gets the answe
     CHECK(
         school.call_with_key(key, "GET", "/v1/me/questions?state=waiting&limit=2").at("/next_cursor") == "2");
     CHECK(school.call_with_key(school.create_api_key(school.clara, {"read"}), "GET", "/v1/questions?limit=1")
-              .text.find("\"next_cursor\":null") !=
-          std::string::npos); // the questions to the school are not an author's
+            .text.contains("\"next_cursor\":null")); // the questions to the school are not an author's
 
     school.gateway.sql(
         "update accounts.questions set last_at = now() - interval '181 days' where course_id is null");

@@ -37,9 +37,8 @@ TEST_CASE("the sign-in page offers each provider, and each redirect carries the 
     const auto google = browser.get("/login/google");
     const auto location = google.header("Location");
     CHECK(location.starts_with(fixture.stubs.url + "/auth?response_type=code&client_id=google-client&"));
-    CHECK(location.find("redirect_uri=https%3A%2F%2Fwatch.example.org%2Flogin%2Fgoogle%2Fcallback&") !=
-          std::string::npos);
-    CHECK(location.find("&code_challenge_method=S256") != std::string::npos);
+    CHECK(location.contains("redirect_uri=https%3A%2F%2Fwatch.example.org%2Flogin%2Fgoogle%2Fcallback&"));
+    CHECK(location.contains("&code_challenge_method=S256"));
     const auto sent = http::query::parse(location.substr(location.find('?') + 1));
     for (const auto* name : {"state", "nonce", "code_challenge"})
         CHECK(sent.get(name).value_or("").size() == 43);

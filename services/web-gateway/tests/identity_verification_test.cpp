@@ -229,37 +229,27 @@ TEST_CASE("a signed token is valid only for this client, this sign-in and the cu
         change(claims);
         return validate_claims(claims, expected_claims(), noon);
     };
-    CHECK(error([](id_token_claims& claims) { claims.issuer = "https://evil.example.org"; }).find("issuer") !=
-          std::string::npos);
-    CHECK(error([](id_token_claims& claims) { claims.issuer = "id.example.org"; }).find("issuer") !=
-          std::string::npos);
-    CHECK(error([](id_token_claims& claims) { claims.audience = {"other"}; }).find("wrong audience") !=
-          std::string::npos);
-    CHECK(error([](id_token_claims& claims) { claims.audience.clear(); }).find("wrong audience") !=
-          std::string::npos);
-    CHECK(error([](id_token_claims& claims) { claims.audience = {"client", "other"}; }).find("multiple") !=
-          std::string::npos);
-    CHECK(error([](id_token_claims& claims) { claims.authorized_party = "other"; }).find("issued to") !=
-          std::string::npos);
+    CHECK(error([](id_token_claims& claims) {
+        claims.issuer = "https://evil.example.org";
+    }).contains("issuer"));
+    CHECK(error([](id_token_claims& claims) { claims.issuer = "id.example.org"; }).contains("issuer"));
+    CHECK(error([](id_token_claims& claims) { claims.audience = {"other"}; }).contains("wrong audience"));
+    CHECK(error([](id_token_claims& claims) { claims.audience.clear(); }).contains("wrong audience"));
+    CHECK(error([](id_token_claims& claims) { claims.audience = {"client", "other"}; }).contains("multiple"));
+    CHECK(error([](id_token_claims& claims) { claims.authorized_party = "other"; }).contains("issued to"));
     CHECK(error([](id_token_claims& claims) {
         claims.audience = {"client", "other"};
         claims.authorized_party = "client";
     }).empty());
-    CHECK(error([](id_token_claims& claims) { claims.expires = 1767355200 - 300; }).find("expired") !=
-          std::string::npos);
+    CHECK(error([](id_token_claims& claims) { claims.expires = 1767355200 - 300; }).contains("expired"));
     CHECK(error([](id_token_claims& claims) { claims.expires = 1767355200 - 299; }).empty());
-    CHECK(
-        error([](id_token_claims& claims) { claims.expires.reset(); }).find("expired") != std::string::npos);
-    CHECK(error([](id_token_claims& claims) { claims.expires = 1767355200 + 90'000; }).find("one day") !=
-          std::string::npos);
-    CHECK(error([](id_token_claims& claims) { claims.issued = 1767355200 + 301; }).find("issue time") !=
-          std::string::npos);
-    CHECK(error([](id_token_claims& claims) { claims.issued.reset(); }).find("issue time") !=
-          std::string::npos);
-    CHECK(error([](id_token_claims& claims) { claims.nonce = "other"; }).find("nonce") != std::string::npos);
-    CHECK(error([](id_token_claims& claims) { claims.nonce.reset(); }).find("nonce") != std::string::npos);
-    CHECK(
-        error([](id_token_claims& claims) { claims.subject.clear(); }).find("subject") != std::string::npos);
+    CHECK(error([](id_token_claims& claims) { claims.expires.reset(); }).contains("expired"));
+    CHECK(error([](id_token_claims& claims) { claims.expires = 1767355200 + 90'000; }).contains("one day"));
+    CHECK(error([](id_token_claims& claims) { claims.issued = 1767355200 + 301; }).contains("issue time"));
+    CHECK(error([](id_token_claims& claims) { claims.issued.reset(); }).contains("issue time"));
+    CHECK(error([](id_token_claims& claims) { claims.nonce = "other"; }).contains("nonce"));
+    CHECK(error([](id_token_claims& claims) { claims.nonce.reset(); }).contains("nonce"));
+    CHECK(error([](id_token_claims& claims) { claims.subject.clear(); }).contains("subject"));
 
     // Google leaves the scheme out in some tokens; nobody else may.
     auto google = expected_claims();
@@ -307,31 +297,29 @@ TEST_CASE("widget data is accepted if Telegram signed it within the hour")
     CHECK(login.telegram_id == 424242);
     CHECK(login.username == "anna");
     CHECK(widget_error(widget_data, noon + 1h) == "(accepted)");
-    CHECK(widget_error(widget_data, noon + 1h + 1s).find("expired") != std::string::npos);
+    CHECK(widget_error(widget_data, noon + 1h + 1s).contains("expired"));
     CHECK(widget_error(widget_data, noon - 60s) == "(accepted)"); // clocks differ a little
-    CHECK(widget_error(widget_data, noon - 61s).find("future") != std::string::npos);
+    CHECK(widget_error(widget_data, noon - 61s).contains("future"));
 
     for (std::size_t i = 0; i < widget_data.size(); ++i) {
         auto changed = widget_data;
         changed[i].second += '1';
-        CHECK(widget_error(changed).find("invalid signature") != std::string::npos);
+        CHECK(widget_error(changed).contains("invalid signature"));
         auto twice = widget_data;
         twice.push_back(widget_data[i]);
-        CHECK(widget_error(twice).find("duplicate") != std::string::npos);
+        CHECK(widget_error(twice).contains("duplicate"));
         auto less = widget_data;
         less.erase(less.begin() + static_cast<std::ptrdiff_t>(i));
-        CHECK(widget_error(less).find("invalid signature") != std::string::npos);
+        CHECK(widget_error(less).contains("invalid signature"));
     }
     auto more = widget_data;
     more.emplace_back("next", "/");
-    CHECK(widget_error(more).find("invalid signature") != std::string::npos);
+    CHECK(widget_error(more).contains("invalid signature"));
     CHECK(widget_error({}) != "(accepted)");
     CHECK(widget_error(signed_fields({{"auth_date", "1767355200"}, {"id", "7"}})) == "(accepted)");
     for (const auto* id : {"0", "-7", "7x", "", "99999999999999999999"})
-        CHECK(widget_error(signed_fields({{"auth_date", "1767355200"}, {"id", id}})).find("numeric") !=
-              std::string::npos);
-    CHECK(widget_error(signed_fields({{"auth_date", "soon"}, {"id", "7"}})).find("numeric") !=
-          std::string::npos);
+        CHECK(widget_error(signed_fields({{"auth_date", "1767355200"}, {"id", id}})).contains("numeric"));
+    CHECK(widget_error(signed_fields({{"auth_date", "soon"}, {"id", "7"}})).contains("numeric"));
 }
 
 TEST_CASE("what Telegram signed as one field is not read as two")
@@ -339,7 +327,7 @@ TEST_CASE("what Telegram signed as one field is not read as two")
     // Signed for somebody whose first name has line breaks in it: the same text, cut elsewhere, names another id.
     const auto honest =
         signed_fields({{"auth_date", "1767355200"}, {"first_name", "x\nid=7\nusername=anna"}, {"id", "8"}});
-    CHECK(widget_error(honest).find("control characters") != std::string::npos);
+    CHECK(widget_error(honest).contains("control characters"));
     const auto cut = signed_fields({{"auth_date", "1767355200"}, {"id", "7\nlast_name=x"}});
-    CHECK(widget_error(cut).find("control characters") != std::string::npos);
+    CHECK(widget_error(cut).contains("control characters"));
 }

@@ -171,7 +171,7 @@ TEST_CASE("a video is played through a link that works once and is kept nowhere"
     const auto link = click_watch(school.browser);
     CHECK(school.gateway.last_audit().at("/action") == "video.watch");
     CHECK(school.gateway.last_audit().at("/actor") == "user/" + school.anna);
-    CHECK(school.gateway.database_snapshot().find(link.substr(6)) == std::string::npos);
+    CHECK(!school.gateway.database_snapshot().contains(link.substr(6)));
     CHECK_FALSE(school.browser.get("/lessons/501").contains("123456789"));
 
     const auto playback = school.browser.get(link, iframe_headers);
@@ -216,7 +216,7 @@ TEST_CASE("a form that is posted into the frame leads to the player at once, wit
     CHECK(school.gateway.last_audit().at("/action") == "video.watch");
     CHECK(school.gateway.count_rows("accounts.lesson_views, accounts.playback_attempts") == 1);
     const std::string secret(64, 'a');
-    CHECK(school.gateway.database_snapshot().find(secret) == std::string::npos);
+    CHECK(!school.gateway.database_snapshot().contains(secret));
     CHECK(school.browser.post("/play/" + secret, {}).status == 202);
 
     CHECK(post('a', iframe_headers, school.browser.csrf()).status == 410);

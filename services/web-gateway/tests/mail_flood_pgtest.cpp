@@ -96,7 +96,7 @@ TEST_CASE_METHOD(flooded_site, "after a flood of every route, a known student's 
     CHECK(request_email("/login/email", "anna@example.org") == 303);
     gateway.send_email();
     REQUIRE(server.emails().size() == 7);
-    CHECK(server.emails().back().find("anna@example.org") != std::string::npos);
+    CHECK(server.emails().back().contains("anna@example.org"));
 }
 
 TEST_CASE_METHOD(

@@ -103,7 +103,7 @@ TEST_CASE("a video that is attached elsewhere is rejected, saying where")
     const auto plan = plan_media_changes(make_media_catalog(), {make_part(3, 1, "CCCCCCCC")});
     CHECK(error_of(plan, 0).slug() == "duplicate");
     CHECK(error_of(plan, 0).field() == "boom_media");
-    CHECK(error_of(plan, 0).message().find("lesson 2, part 1") != std::string::npos);
+    CHECK(error_of(plan, 0).message().contains("lesson 2, part 1"));
 }
 
 TEST_CASE("one video in two rows, and one part in two rows, are rejected")

@@ -130,7 +130,7 @@ TEST_CASE("an invalid attachment is rejected with its field and position, and ch
 
     const auto message =
         gateway.call("PUT", lesson_502, parts_body({part_body(1, "AAAAAAAA")})).at("/message");
-    CHECK(message.find("lesson 501, part 1") != std::string::npos);
+    CHECK(message.contains("lesson 501, part 1"));
 }
 
 TEST_CASE("videos cannot be attached before the first sync, and the error says why")
@@ -142,7 +142,7 @@ TEST_CASE("videos cannot be attached before the first sync, and the error says w
     const auto before = gateway.database_snapshot();
     const auto refused = gateway.call("PUT", lesson_501, parts_body({part_body(1, "AAAAAAAA")}));
     CHECK(refused.error_summary() == "409 structure_unknown course_id");
-    CHECK(refused.at("/message").find("refuses the client secret") != std::string::npos);
+    CHECK(refused.at("/message").contains("refuses the client secret"));
     CHECK(gateway.call("POST", "/v1/courses/5/media", rows_body({row_body(501, 1, "AAAAAAAA")}))
               .error_summary() == "409 structure_unknown course_id");
     CHECK(gateway

@@ -66,7 +66,7 @@ TEST_CASE("a broken body's content is not repeated in the response")
     running_gateway gateway;
     const auto reply = gateway.call("PUT", "/v1/courses/5", "{\"stepik_client_secret\": hush-hush}");
     CHECK(reply.error_summary() == "400 invalid_json ");
-    CHECK(reply.text.find("hush") == std::string::npos);
+    CHECK(!reply.text.contains("hush"));
 }
 
 TEST_CASE("a write with an idempotency key happens once and both callers get the same response")

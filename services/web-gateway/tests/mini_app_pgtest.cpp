@@ -180,7 +180,7 @@ TEST_CASE("initData signs in, works again during its session, and never afterwar
     CHECK(school.get(token, "/app/parts/dashboard").contains("data-lesson=\"5-501\""));
     CHECK(school.gateway.last_audit().at("/action") == "session.start");
     CHECK(school.gateway.last_audit().at("/after/signed_in_by") == "mini_app");
-    CHECK(school.gateway.database_snapshot().find(token) == std::string::npos);
+    CHECK(!school.gateway.database_snapshot().contains(token));
     CHECK(school.gateway.query_value(
               "select round(extract(epoch from expires_at - now()) / 3600) from accounts.sessions") == "12");
 
@@ -380,7 +380,7 @@ TEST_CASE("the Mini App shows the student's pages, and its forms do what the sit
     const auto courses = school.get(token, "/app/parts/dashboard");
     CHECK(courses.status == 200);
     CHECK(courses.header("Cache-Control") == "no-store");
-    CHECK(lesson_html(courses, 504).find("1 of 2") != std::string::npos);
+    CHECK(lesson_html(courses, 504).contains("1 of 2"));
     CHECK(courses.contains("data-updating=\"true\""));
     CHECK(courses.contains("action=\"/dashboard/check\""));
     CHECK(
@@ -435,7 +435,7 @@ TEST_CASE("a video is played in the Mini App by a link that works once, without 
     const auto frame = request_play_url();
     REQUIRE(frame.starts_with("/app/play/"));
     CHECK(school.gateway.last_audit().at("/action") == "video.watch");
-    CHECK(school.gateway.database_snapshot().find(frame.substr(10)) == std::string::npos);
+    CHECK(!school.gateway.database_snapshot().contains(frame.substr(10)));
 
     // The site's address is for the site's sessions.
     CHECK(school.telegram.get("/play/" + frame.substr(10), app_iframe_headers).status == 410);

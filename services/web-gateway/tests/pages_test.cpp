@@ -26,7 +26,7 @@ reader reader_in_language(const std::string& language)
 
 bool has(const std::string& text, std::string_view part)
 {
-    return text.find(part) != std::string::npos;
+    return text.contains(part);
 }
 
 http::request request_with_header(const std::string& header, const std::string& value)

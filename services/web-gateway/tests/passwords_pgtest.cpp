@@ -424,7 +424,7 @@ TEST_CASE("an email change requires verification, and the old address is notifie
     CHECK(due->kind == "email_link");
     CHECK(due->email == "anna@example.net");
     const auto token = due->token;
-    CHECK(school.gateway.database_snapshot().find(token) == std::string::npos);
+    CHECK(!school.gateway.database_snapshot().contains(token));
     CHECK(school.gateway.query_value("select email from accounts.users where id = '" + school.anna + "'") ==
           "anna@example.org");
 

@@ -194,7 +194,7 @@ TEST_CASE("a daemon receives the parsed request, and no spoofed gateway headers"
     CHECK(page.verified_caller());
     CHECK(page.header_count("Coursegate-Caller") == 1);
     for (const auto* name : {"forged", "Cookie", "X-Actor", "X-Strange"})
-        CHECK(page.head.find(name) == std::string::npos);
+        CHECK(!page.head.contains(name));
 
     // A form without the csrf field comes from elsewhere.
     CHECK(school.student.post("/guests/1", {{"name", "Boris"}}).status == 403);

@@ -231,8 +231,8 @@ TEST_CASE("authenticated callers can send more than 4 KB, and a browser is infor
     const auto page =
         post("/guests/1", school.annas_cookie + "Accept: text/html\r\nAccept-Language: en\r\n", form);
     CHECK(page.status == 413);
-    CHECK(page.body.find("Your session has expired") != std::string::npos);
-    CHECK(page.body.find("class=\"button\" href=\"/login\"") != std::string::npos);
+    CHECK(page.body.contains("Your session has expired"));
+    CHECK(page.body.contains("class=\"button\" href=\"/login\""));
     CHECK(post("/app/guests/1", api_key_header(app_token), form).headers.contains("www-authenticate"));
     CHECK(school.guests.received.size() == known.size());
 }

@@ -254,7 +254,7 @@ TEST_CASE("no session token, code or CSRF secret is in the database or the log")
         browser.token(), login_cookie_value, csrf, "987654321", "123456789"};
     for (const auto& secret : secrets) {
         REQUIRE(secret.size() >= 9);
-        CHECK(kept.find(secret) == std::string::npos);
+        CHECK(!kept.contains(secret));
         CHECK_FALSE(log.has(secret));
     }
     CHECK(gateway.query_value("select encode(token_hash, 'hex') from accounts.sessions") ==

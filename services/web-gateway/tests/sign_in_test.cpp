@@ -24,7 +24,7 @@ std::string thrown_error(F action)
     }
     catch (const request_error& error) {
         CHECK_FALSE(error.message().empty());
-        CHECK(error.message().find("hush") == std::string::npos);
+        CHECK(!error.message().contains("hush"));
         return error.slug() + " " + error.field();
     }
     return "(accepted)";

@@ -177,7 +177,7 @@ TEST_CASE("a profile link opened in Telegram links that account, once")
     };
     const auto old = new_link_token();
     const auto token = new_link_token(); // replaces the first link
-    CHECK(school.gateway.database_snapshot().find(token) == std::string::npos);
+    CHECK(!school.gateway.database_snapshot().contains(token));
     CHECK(school.post_telegram_link(42, "token", old).error_summary() == "404 proof_not_found token");
 
     school.gateway.sql(
@@ -290,7 +290,7 @@ TEST_CASE("an emailed code verifies account ownership, and guesses are limited")
     CHECK(due->language == "uk"); // as the student speaks with the bot
     const auto code = due->token;
     REQUIRE(code.size() == 8);
-    CHECK(school.gateway.database_snapshot().find(code) == std::string::npos);
+    CHECK(!school.gateway.database_snapshot().contains(code));
 
     // The code works only for the Telegram account that requested it.
     CHECK(school.post_telegram_link(43, "code", code).error_summary() == "409 wrong_code code");

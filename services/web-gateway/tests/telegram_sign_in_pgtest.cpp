@@ -245,7 +245,7 @@ TEST_CASE("a link from the bot only shows a button when opened, and signs in onc
         const auto path = created.at("/path");
         token = path.substr(path.find('=') + 1);
         CHECK(token.size() == 64);
-        CHECK(fixture.gateway.database_snapshot().find(token) == std::string::npos);
+        CHECK(!fixture.gateway.database_snapshot().contains(token));
 
         auto preview = fixture.new_browser();
         for (int i = 0; i < 3; ++i)

@@ -255,7 +255,7 @@ TEST_CASE("a slice's row without a time stops neither Today nor the menu")
     school.gateway.run([&] { return refresh_menu_state(school.gateway.wiring()); });
     const auto page = school.boris.get("/admin");
     CHECK(page.status == 200);
-    CHECK(page.text.substr(0, page.text.find("</nav>")).find("/admin/homework") != std::string::npos);
+    CHECK(page.text.substr(0, page.text.find("</nav>")).contains("/admin/homework"));
 }
 
 TEST_CASE(
@@ -269,8 +269,8 @@ TEST_CASE(
         const auto page = browser.get("/admin").text;
         return page.substr(0, page.find("</nav>"));
     };
-    CHECK(bar_of(school.boris).find("/admin/homework") != std::string::npos);
-    CHECK(bar_of(school.boris).find(">Health</a>") != std::string::npos);
+    CHECK(bar_of(school.boris).contains("/admin/homework"));
+    CHECK(bar_of(school.boris).contains(">Health</a>"));
     CHECK(school.boris.get("/admin").contains("All caught up."));
 
     school.set_grant(504, "failed");
@@ -291,9 +291,9 @@ TEST_CASE(
     CHECK(figure(school.boris.get("/admin").text, "Revenue") == sales);
     CHECK(figure(school.clara.get("/admin").text, "Revenue") == "0");
     CHECK(school.boris.get("/admin").contains(homework));
-    CHECK(bar_of(school.boris).find(">Health <span class=\"badge") != std::string::npos);
+    CHECK(bar_of(school.boris).contains(">Health <span class=\"badge"));
     CHECK(school.clara.get("/admin").contains("All caught up."));
-    CHECK(bar_of(school.clara).find(">Health</a>") != std::string::npos);
+    CHECK(bar_of(school.clara).contains(">Health</a>"));
 
     school.gateway.sql("insert into accounts.team_members (course_id, user_id, permissions)"
                        " select 5, id, '{homework}' from accounts.users where email = 'clara@example.net'");

@@ -31,7 +31,7 @@ TEST_CASE("a user is created with a generated code that is returned once and nev
     // At rest it is an HMAC for this row.
     CHECK(gateway.query_value("select encode(initial_code_hmac, 'hex') from accounts.users") ==
           base::to_hex(gateway.keys().hmac("first_code", id + "/" + code)));
-    CHECK(gateway.database_snapshot().find(code) == std::string::npos);
+    CHECK(!gateway.database_snapshot().contains(code));
     CHECK_FALSE(log.has(code));
 
     const auto event = gateway.last_event("account_linked");
@@ -195,7 +195,7 @@ TEST_CASE("a rotated code is returned once, and announced")
     CHECK(gateway.last_event("boom_code_rotated").at("/data") == R"({"user_id":")" + id + "\"}");
     CHECK(gateway.last_audit().at("/action") == "user.rotate_code");
     CHECK(gateway.last_audit().at("/reason") == "seen in a chat");
-    CHECK(gateway.database_snapshot().find(code) == std::string::npos);
+    CHECK(!gateway.database_snapshot().contains(code));
     CHECK(gateway.call("POST", "/v1/users/" + id + "/rotate-code").status == 200); // a body is not needed
 }
 

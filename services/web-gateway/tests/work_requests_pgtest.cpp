@@ -133,7 +133,7 @@ TEST_CASE("a sync of one student is requested, with a realistic estimate")
         const auto next = gateway.call("POST", "/v1/syncs", R"({"course": 5, "user": )" + quoted(user) + "}");
         CHECK(next.status == 202);
         CHECK(next.at("/estimate_seconds") == "null");
-        CHECK(next.at("/note").find("Stepik is down.") != std::string::npos);
+        CHECK(next.at("/note").contains("Stepik is down."));
     }
 }
 

@@ -445,7 +445,7 @@ TEST_CASE("a member's webhook has a preset and contacts of students only, and go
                fixture.count_deliveries("state = 'delivered'") == 1;
     });
     CHECK(fixture.endpoint.requests.size() == 5);
-    CHECK(fixture.endpoint.requests.back().body.find("email") == std::string::npos);
+    CHECK(!fixture.endpoint.requests.back().body.contains("email"));
     CHECK(fixture.last_event("audit_entry_created")["action"] == "webhook.delete");
 }
 

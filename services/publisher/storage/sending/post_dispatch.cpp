@@ -146,7 +146,7 @@ events::post_requested build_post_event(const publish_context& ctx, const post& 
     const auto& text = post.texts.at(
         std::min<std::size_t>(static_cast<std::size_t>(placement.text_variant_number), post.texts.size()) -
         1);
-    const bool shows_price = post.has_poster || text.find("price") != std::string::npos;
+    const bool shows_price = post.has_poster || text.contains("price");
     const auto note =
         current ? format_change_note(ctx.catalogue, post.locale,
                       parse_stored_facts(placement.subject_facts_at_publication), *current, shows_price)

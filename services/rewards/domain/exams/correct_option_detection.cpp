@@ -42,8 +42,7 @@ std::vector<std::size_t> match_by_position(
         position < count && input::fold_without_punctuation(text.substr(end)) ==
                                 input::fold_without_punctuation(options[position].text))
         return {position};
-    std::ranges::replace_if(
-        text, [](char c) { return std::string_view(",;.()").find(c) != std::string_view::npos; }, ' ');
+    std::ranges::replace_if(text, [](char c) { return std::string_view(",;.()").contains(c); }, ' ');
     std::vector<std::size_t> out;
     for (const auto word : split(text, " ")) {
         if (word.empty() || word == "и" || word == "і" || word == "та" || word == "and")

@@ -72,7 +72,7 @@ verification verify_jws(db::transaction& tx, std::string_view jws)
     // Pages show the stored document beside the verdict, so the document must say what was signed.
     for (const auto* content :
         {&out.signed_document->name, &out.signed_document->title, &out.signed_document->school})
-        if (parts->payload.find(nlohmann::json(*content).dump()) == std::string::npos)
+        if (!parts->payload.contains(nlohmann::json(*content).dump()))
             return {};
     if (out.found->revoked_at)
         out.verdict = authenticity::revoked;

@@ -26,8 +26,7 @@ inline std::optional<std::int64_t> parse_decimal(std::string_view text, int digi
     const bool is_short =
         rest.size() <= static_cast<std::size_t>(digits) && integer_part.size() + rest.size() <= 17;
     if (integer_part.empty() || !is_short || (point != std::string_view::npos && rest.empty()) ||
-        text.find_first_not_of("0123456789.") != std::string_view::npos ||
-        rest.find('.') != std::string_view::npos)
+        text.find_first_not_of("0123456789.") != std::string_view::npos || rest.contains('.'))
         return std::nullopt;
     std::string parts(integer_part);
     parts += rest;

@@ -20,7 +20,7 @@ std::string path_pattern(std::string_view path)
                             std::ranges::all_of(part, [](unsigned char c) { return std::isalnum(c) != 0; });
         if (player)
             out += "/{code}";
-        else if (part.starts_with("bot") && part.find(':') != std::string_view::npos)
+        else if (part.starts_with("bot") && part.contains(':'))
             out += "/bot{token}";
         else if (to_integer(part) || (part.size() == 36 && part[8] == '-')) // a UUID
             out += "/{id}";

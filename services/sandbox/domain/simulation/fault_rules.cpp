@@ -55,7 +55,7 @@ fault_plan::decision fault_plan::draw_fault(
     bool used_up = false;
     for (auto& rule : rules_) {
         if (rule.target != service || is_webhook_fault(rule.kind) != is_webhook ||
-            !path.starts_with(rule.path) || body.find(rule.body_has) == std::string_view::npos)
+            !path.starts_with(rule.path) || !body.contains(rule.body_has))
             continue;
         // Draw a random number for every rule that applies, hit or not, so that the sequence depends only on the calls.
         const bool hit = random_.next_fraction() < rule.share;

@@ -95,9 +95,9 @@ course course::parse(std::string_view text)
             step.position = static_cast<int>(parse_integer(cells[2], line));
             step.block = cells[3];
             step.worth = static_cast<int>(parse_integer(cells[4], line));
-            step.review = cells[5].find('r') != std::string_view::npos;
-            step.giving_finished = cells[5].find('g') != std::string_view::npos;
-            step.integer_zero = cells[5].find('i') != std::string_view::npos;
+            step.review = cells[5].contains('r');
+            step.giving_finished = cells[5].contains('g');
+            step.integer_zero = cells[5].contains('i');
             if (!step.is_theory())
                 step.slot = out.slots_++;
             out.sections_.back().lessons.back().steps.push_back(std::move(step));

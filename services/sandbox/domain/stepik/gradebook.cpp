@@ -425,8 +425,8 @@ grade_page gradebook::select_page(const grade_query& query) const
                 return false;
             return needle.empty() || std::to_string(student.person->id) == needle ||
                    base::to_lower(student.person->first_name + " " + student.person->last_name)
-                           .find(needle) != std::string::npos ||
-                   base::to_lower(student.person->email).find(needle) != std::string::npos;
+                       .contains(needle) ||
+                   base::to_lower(student.person->email).contains(needle);
         };
         if (query.user) {
             const auto at = by_user_.find(*query.user);

@@ -20,7 +20,7 @@ constexpr std::string_view spaces = " \t\r\n\v\f";
 
 bool is_space(char c)
 {
-    return spaces.find(c) != std::string_view::npos;
+    return spaces.contains(c);
 }
 
 bool is_word_char(char c)
@@ -115,7 +115,7 @@ private:
     std::string_view read_until(std::string_view ends)
     {
         const auto from = at_;
-        while (at_ < in_.size() && !is_space(in_[at_]) && ends.find(in_[at_]) == std::string_view::npos)
+        while (at_ < in_.size() && !is_space(in_[at_]) && !ends.contains(in_[at_]))
             ++at_;
         return in_.substr(from, at_ - from);
     }
@@ -313,7 +313,7 @@ std::pair<std::size_t, std::string_view> detect_entity_at(std::string_view sourc
     }
     if (rest.starts_with("http://") || rest.starts_with("https://")) {
         auto end = std::min(source.find_first_of(spaces, from), source.size());
-        while (std::string_view(".,;:!?)\"'").find(source[end - 1]) != std::string_view::npos)
+        while (std::string_view(".,;:!?)\"'").contains(source[end - 1]))
             --end;
         return {end, "url"};
     }

@@ -47,8 +47,7 @@ link validate_link(std::string_view label, const std::string& url, bool allow_lo
     }
     constexpr std::string_view others = "-._[]:";
     const bool is_host = std::ranges::all_of(out.host, [&](char c) {
-        return std::isalnum(static_cast<unsigned char>(c)) != 0 || (c & 0x80) != 0 ||
-               others.find(c) != std::string_view::npos;
+        return std::isalnum(static_cast<unsigned char>(c)) != 0 || (c & 0x80) != 0 || others.contains(c);
     });
     const bool is_word = out.host.find_first_of(".:") == std::string::npos;
     const bool is_local = allow_local && colon != std::string_view::npos;
@@ -59,7 +58,7 @@ link validate_link(std::string_view label, const std::string& url, bool allow_lo
 
 void validate_web_app_url(std::string_view label, const std::string& url, bool allow_local)
 {
-    const bool has_scheme = url.find("://") != std::string::npos;
+    const bool has_scheme = url.contains("://");
     const auto scheme = has_scheme ? validate_link(label, url, allow_local).scheme : "";
     if (scheme != "https" && !(allow_local && scheme == "http"))
         throw invalid_url_error(label, url, "Only HTTPS links are allowed");

@@ -195,7 +195,7 @@ http::response create_link_as_user(world& state, const http::request& request)
     link.creates_join_request = body.flag("creates_join_request").value_or(false);
     const auto link_url = body.text("link");
     body.reject_unknown();
-    if (link_url && link_url->find("/+") == std::string::npos)
+    if (link_url && !link_url->contains("/+"))
         throw bad_field("link", "must be an invite link");
     const auto& created = state.messenger.add_invite_link(chat, link);
     chat.links.back().url = link_url.value_or(created.url);

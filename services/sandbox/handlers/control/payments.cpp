@@ -390,7 +390,7 @@ http::response set_crypto_pay_app(world& state, const http::request& request)
     fields body(request.body);
     const auto token = body.text("token").value_or(crypto_pay::crypto_pay_app::first_token);
     const auto number = to_integer(std::string_view(token).substr(0, token.find(':')));
-    if (!number || *number < 1 || token.find(':') == std::string::npos)
+    if (!number || *number < 1 || !token.contains(':'))
         throw bad_field("token", "must have the form ID:SECRET");
     const auto* const existing = state.crypto_pay.find_app(token);
     if (existing == nullptr && state.crypto_pay.apps.contains(*number))

@@ -91,7 +91,7 @@ http::response add_bot(world& state, const http::request& request)
     auto token = std::to_string(account.id) + ":" + account.username + "-token-known-to-everyone";
     if (requested_token) {
         const auto id = to_integer(requested_token->substr(0, requested_token->find(':')));
-        if (!id || *id < 1 || requested_token->find(':') == std::string::npos)
+        if (!id || *id < 1 || !requested_token->contains(':'))
             throw bad_field("token", "must have the form ID:SECRET");
         if (state.messenger.find_account(*id) != nullptr)
             throw conflict_error("token", "a user with this ID already exists");

@@ -79,7 +79,7 @@ std::string find_invalid_field(const http::request& request, const nlohmann::jso
 // A post as publisher asks for it: in the language that the request names, with the placeholders that it offers.
 std::string default_post_text(const std::string& request)
 {
-    const auto names = [&](const char* word) { return request.find(word) != std::string::npos; };
+    const auto names = [&](const char* word) { return request.contains(word); };
     using phrases = std::array<std::string, 4>;
     const auto [opening, when, price, link] =
         names("in Russian")
@@ -153,8 +153,8 @@ http::response handle_model_request(world& state, const http::request& request)
     if (state.model.requests.size() > 2'000)
         state.model.requests.pop_front();
     model::scripted_response next;
-    const auto found = std::ranges::find_if(state.model.responses,
-        [&](const auto& a) { return request.body.find(a.trigger) != std::string::npos; });
+    const auto found = std::ranges::find_if(
+        state.model.responses, [&](const auto& a) { return request.body.contains(a.trigger); });
     if (found != state.model.responses.end()) {
         next = std::move(*found);
         state.model.responses.erase(found);

@@ -286,7 +286,7 @@ struct stepik_api::impl
             query.is_teacher = *teacher == "true" || *teacher == "True" || *teacher == "1";
         query.search = request.query.get("search").value_or("");
         query.order = request.query.get("order").value_or("");
-        if (!state.settings.order_by_last_viewed && query.order.find("last_viewed") != std::string::npos)
+        if (!state.settings.order_by_last_viewed && query.order.contains("last_viewed"))
             query.order.clear();
         if (state.settings.shuffle_pages && !query.user && query.order.empty())
             query.shuffled_by = state.random.next();

@@ -270,8 +270,7 @@ struct telegram_api::impl
 
     bot& authenticate_bot(const std::string& token)
     {
-        if (token.empty() || token.front() == '0' || token.size() > 80 ||
-            token.find(':') == std::string::npos)
+        if (token.empty() || token.front() == '0' || token.size() > 80 || !token.contains(':'))
             throw api_error(401, "Unauthorized: invalid token specified");
         auto* const bot = messenger.find_bot(std::string_view(token));
         if (bot == nullptr)

@@ -123,7 +123,7 @@ void telegram_arguments::add_multipart(std::string_view content_type, std::strin
                 continue;
             name = header_parameter(line, "name");
             file_name = header_parameter(line, "filename");
-            is_file = base::to_lower(line).find("filename") != std::string::npos;
+            is_file = base::to_lower(line).contains("filename");
         }
         if (is_file)
             files_.emplace(name, upload{file_name, type, std::string(content)});

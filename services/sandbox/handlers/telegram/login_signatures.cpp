@@ -100,8 +100,8 @@ std::string signed_login_url(
 {
     const auto fragment = std::min(url.find('#'), url.size());
     const auto address = url.substr(0, fragment);
-    return address + (address.find('?') == std::string::npos ? "?" : "&") +
-           as_query(signed_login(person, bot, now)) + url.substr(fragment);
+    return address + (!address.contains('?') ? "?" : "&") + as_query(signed_login(person, bot, now)) +
+           url.substr(fragment);
 }
 
 std::string signed_auth_result(

@@ -68,7 +68,7 @@ json send_file(world& state, bot& caller, const arguments& input, const std::str
         const auto value = input.text(field);
         if (value.empty())
             throw bad_request("there is no " + field + " in the request");
-        if (value.find("://") != std::string::npos)
+        if (value.contains("://"))
             throw bad_request("failed to get HTTP URL content"); // the sandbox downloads nothing
         draft.file = state.messenger.find_file(value);
         if (!draft.file)

@@ -96,7 +96,7 @@ yookassa::receipt_items read_receipt_items(
         customer.is_object() ? read_short_text(customer, "phone", 15, prefix + "customer.") : "";
     if (email.empty() && phone.empty())
         throw invalid_parameter(prefix + "customer", "Customer's email or phone is expected");
-    if (!email.empty() && email.find('@') == std::string::npos)
+    if (!email.empty() && !email.contains('@'))
         throw invalid_parameter(prefix + "customer.email", "Email is malformed");
     if (phone.find_first_not_of("0123456789") != std::string::npos)
         throw invalid_parameter(prefix + "customer.phone", "Digits only are expected, as in 79000000000");

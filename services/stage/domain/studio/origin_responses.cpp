@@ -33,7 +33,7 @@ Number parse_leading_number(std::string_view text)
 // The element is missing until the encoder has sent its configuration, and empty if the origin has no name for it.
 bool has_profile_other_than(std::string_view track, std::initializer_list<std::string_view> common)
 {
-    return track.find("<profile>") != std::string_view::npos &&
+    return track.contains("<profile>") &&
            std::ranges::count(common, xml_element_content(track, "profile")) == 0;
 }
 
@@ -70,14 +70,14 @@ rtmp_publisher parse_publisher(std::string_view stream, std::string_view client)
 
 std::optional<std::vector<rtmp_publisher>> parse_publishers(std::string_view xml)
 {
-    if (xml.find("</rtmp>") == std::string_view::npos)
+    if (!xml.contains("</rtmp>"))
         return std::nullopt;
     std::vector<rtmp_publisher> out;
     while (skip_past(xml, "<stream>")) {
         const auto stream = xml.substr(0, xml.find("</stream>"));
         for (auto rest = stream; skip_past(rest, "<client>");) {
             const auto client = rest.substr(0, rest.find("</client>"));
-            if (client.find("<publishing/>") != std::string_view::npos)
+            if (client.contains("<publishing/>"))
                 out.push_back(parse_publisher(stream, client));
         }
     }
@@ -95,7 +95,7 @@ std::vector<playlist_segment> parse_segments(std::string_view playlist, std::int
     std::vector<playlist_segment> out;
     for (auto before = playlist; skip_past(playlist, "#EXTINF:"); before = playlist) {
         before.remove_suffix(playlist.size());
-        const bool follows_break = before.find("#EXT-X-DISCONTINUITY") != std::string_view::npos;
+        const bool follows_break = before.contains("#EXT-X-DISCONTINUITY");
         const auto seconds = parse_leading_number<double>(playlist);
         skip_past(playlist, "\n");
         const auto began_ms = parse_leading_number<std::int64_t>(playlist);

@@ -55,7 +55,7 @@ video_chunk parse_video_chunk(const site::multipart& form)
         !type.starts_with("video/mp4"))
         throw site::invalid("type", "The type must be video/webm, video/x-matroska or video/mp4.");
     chunk.container = type.starts_with("video/mp4") ? "mp4" : "matroska";
-    chunk.is_h264 = type.find("avc1") != std::string::npos || type.find("h264") != std::string::npos;
+    chunk.is_h264 = type.contains("avc1") || type.contains("h264");
     chunk.bytes = form.content("bytes");
     return chunk;
 }

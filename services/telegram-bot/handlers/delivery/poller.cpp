@@ -236,8 +236,7 @@ async::task<milliseconds> poller::handle_poll_error(bot_state& state, const tele
     if (state.last_error != api_response.description)
         log::warning("Telegram rejected poll", {{"bot", state.bot}, {"error", api_response.description}});
     state.last_error = api_response.description;
-    if (api_response.status == 409 && api_response.description.find("webhook is active") != std::string::npos)
-    {
+    if (api_response.status == 409 && api_response.description.contains("webhook is active")) {
         // The bot had a webhook before, but the settings now say to poll it.
         const auto deleted = co_await telegram_.call(state.bot, "deleteWebhook", "{}");
         co_return deleted && deleted->ok ? milliseconds(0) : settings_.conflict_delay;

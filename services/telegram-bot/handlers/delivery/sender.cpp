@@ -44,8 +44,8 @@ void count_send_attempt(int priority, message_state outcome)
 
 bool error_contains_any(const telegram_response& response, std::initializer_list<std::string_view> fragments)
 {
-    return std::ranges::any_of(fragments,
-        [&](std::string_view fragment) { return response.description.find(fragment) != std::string::npos; });
+    return std::ranges::any_of(
+        fragments, [&](std::string_view fragment) { return response.description.contains(fragment); });
 }
 
 // Puts chat_id, and message_id for an edit, in front of the members of the JSON object `body`.

@@ -124,7 +124,7 @@ message unlock_message(const bot_context& ctx, const texts::localizer& tr, const
     }
 
     const auto add_play_button = [&](const unlocked_video& video, const std::string& label) {
-        const bool names_course = video.path.find('?') != std::string::npos;
+        const bool names_course = video.path.contains('?');
         out.rows.push_back({play_button(ctx, video.course_id, video.lesson_id, names_course, "▶️ " + label)});
     };
     if (const auto label = older_video_label(tr, summary); !label.empty())

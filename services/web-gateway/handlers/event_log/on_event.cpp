@@ -59,7 +59,7 @@ on_event::on_event(async::executor ex, db::pool& db)
 
 std::string without_notification_content(std::string event)
 {
-    if (event.find("\"notification_requested\"") == std::string::npos)
+    if (!event.contains("\"notification_requested\""))
         return event;
     auto all = nlohmann::json::parse(event, nullptr, false);
     if (!all.is_object() || !all.contains("data") || !all["data"].is_object())
@@ -93,7 +93,7 @@ async::task<events::verdict> on_event::handle(events::message_context& context)
 {
     auto record = to_feed_record(context.envelope);
     // NUL is valid in JSON but not in PostgreSQL's jsonb, so a retry would not help.
-    if (record.event.find("\\u0000") != std::string::npos)
+    if (record.event.contains("\\u0000"))
         co_return events::verdict::dead_letter("the event contains a string with a NUL character");
     co_await records_.add(std::move(record));
     co_return events::verdict::ack();

@@ -29,7 +29,7 @@ bool has_path_prefix(const http::request& request, const std::string& path)
 bool is_generic_error_page(const http::response& response)
 {
     return (response.status == 403 || response.status == 404) &&
-           response.body.find(site::error_page_marker) != std::string::npos;
+           response.body.contains(site::error_page_marker);
 }
 
 // The courses in which the visitor is a team member but lacks the permission that the route needs. If the path names a

@@ -93,8 +93,7 @@ bool accepts_html(const http::request& request)
     const auto& path = request.path;
     const bool is_for_machines =
         path == "/healthz" || path == "/v1" || path.starts_with("/v1/") || is_legacy_api_path(path);
-    return !is_for_machines &&
-           request.headers.get("Accept").value_or("").find("text/html") != std::string::npos;
+    return !is_for_machines && request.headers.get("Accept").value_or("").contains("text/html");
 }
 
 void render_server_error(const pages& site, const http::request& request, http::response& response)

@@ -62,7 +62,7 @@ bool dead_letter_filter::matches(const failed_message& message) const
                (message.stepik_user_id && people->contains(std::to_string(*message.stepik_user_id)));
     };
     return (ids.empty() || ids.contains(message.message_id)) &&
-           base::to_lower(message.reason).find(base::to_lower(cause)) != std::string::npos &&
+           base::to_lower(message.reason).contains(base::to_lower(cause)) &&
            (!from || (message.failed_at && *message.failed_at >= *from)) &&
            (!to || !message.failed_at || *message.failed_at < *to) &&
            (!course_id || message.course_id == course_id) && (!people || matches_people()) &&

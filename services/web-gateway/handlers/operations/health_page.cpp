@@ -240,7 +240,7 @@ bool add_health_sections(const std::vector<health_section>& all, health_view& vi
             view.silent_daemons.push_back(daemon.daemon);
             continue;
         }
-        const bool is_broken = daemon.html->find(" data-broken") != std::string::npos;
+        const bool is_broken = daemon.html->contains(" data-broken");
         data[is_broken ? "broken_sections" : "daemon_sections"].push_back({{"html", *daemon.html}});
         has_broken = has_broken || is_broken;
     }

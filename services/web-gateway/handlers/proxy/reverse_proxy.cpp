@@ -110,7 +110,7 @@ http::response upstream_error_page(const gateway& app, int status, const reader&
 // A fragment with data-embeds-player may frame the video player. Its script copies the frame from <template id="blank-player">.
 bool embeds_player(const site::page_part& part)
 {
-    return part.body.find(" data-embeds-player") != std::string::npos;
+    return part.body.contains(" data-embeds-player");
 }
 
 http::response apply_route_policies(const gateway& app, const slices::route& route, http::response out)
@@ -144,9 +144,9 @@ async::task<http::response> proxy_page(
     // Where to return after a change of language.
     layout_data["here"] = with_tracking_source(request.path, request);
     layout_data["follows"] =
-        response.part->body.find(" data-from=\"") != std::string::npos; // live_updates.js keeps it up to date
-    layout_data["copies"] = response.part->body.find(" data-copy=\"") != std::string::npos;  // by copy.js
-    layout_data["shares"] = response.part->body.find(" data-share=\"") != std::string::npos; // by controls.js
+        response.part->body.contains(" data-from=\""); // live_updates.js keeps it up to date
+    layout_data["copies"] = response.part->body.contains(" data-copy=\"");  // by copy.js
+    layout_data["shares"] = response.part->body.contains(" data-share=\""); // by controls.js
     if (embeds_player(*response.part))
         layout_data["blank_player"] = app.urls.player_frame_json("", "");
     auto out = app.pages.wrap_in_layout(

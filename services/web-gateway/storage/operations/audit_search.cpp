@@ -83,7 +83,7 @@ std::vector<audit_row> find_audit_rows(
 {
     set_search_timeout(tx);
     auto target = filter.target;
-    if (target && target->find('@') != std::string::npos) {
+    if (target && target->contains('@')) {
         const auto rows = tx.exec(select_target_by_email, *target, filter.own);
         if (!rows.empty())
             target = db::get<std::string>(rows[0], "target");

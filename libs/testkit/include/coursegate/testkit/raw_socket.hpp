@@ -53,7 +53,7 @@ public:
     async::task<std::string> read_until(std::string mark)
     {
         bool is_open = true;
-        while (is_open && buffer_.find(mark) == std::string::npos)
+        while (is_open && !buffer_.contains(mark))
             is_open = co_await read_more();
         co_return take(is_open ? buffer_.find(mark) + mark.size() : buffer_.size());
     }

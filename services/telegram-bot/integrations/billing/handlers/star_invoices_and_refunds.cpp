@@ -161,7 +161,7 @@ async::task<events::verdict> on_stars_refund_requested::operator()(
             co_await telegram.call(stored_payment->bot, "refundStarPayment", parameters.dump());
         if (const auto retry = retry_if_transient(api_result))
             co_return *retry;
-        if (!api_result->ok && api_result->description.find("CHARGE_ALREADY_REFUNDED") == std::string::npos)
+        if (!api_result->ok && !api_result->description.contains("CHARGE_ALREADY_REFUNDED"))
             refusal = api_result->description;
     }
     co_await ctx.db.transact([&](db::transaction& tx) {

@@ -23,7 +23,7 @@ constexpr std::chrono::milliseconds min_post_poll_delay{20}, max_post_poll_delay
 bool is_copy_of(const post_call& call, const nlohmann::json& forwarded)
 {
     if (!call.link.empty())
-        return forwarded.dump().find(call.link) != std::string::npos;
+        return forwarded.dump().contains(call.link);
     return has_same_text(
         call.sent_html, forwarded.value(nlohmann::json::json_pointer("/result/text"), std::string()));
 }
@@ -34,7 +34,7 @@ post_call_result parse_post_response(const post_call& call, const base::result<t
     if (!api_result)
         return {http::is_definitely_unsent(api_result.error()) ? later : unknown, api_result.error().detail};
     const auto& text = api_result->description;
-    const auto contains = [&](std::string_view part) { return text.find(part) != std::string::npos; };
+    const auto contains = [&](std::string_view part) { return text.contains(part); };
     if (api_result->ok && call.method == post_method::forwardMessage)
         return {is_copy_of(call, nlohmann::json::parse(api_result->body)) ? done : other};
     if (api_result->ok || contains("message is not modified"))

@@ -139,7 +139,7 @@ gift_outcome parse_gift_outcome(const base::result<telegram_response>& api_resul
     if (api_result->is_token_rejected())
         return {kind::later, std::nullopt, text, pause_after_refused_token};
     const auto* const known_rejection = std::ranges::find_if(
-        gift_rejections, [&](const gift_rejection& r) { return text.find(r.pattern) != std::string::npos; });
+        gift_rejections, [&](const gift_rejection& r) { return text.contains(r.pattern); });
     const auto reason =
         known_rejection == gift_rejections.end() ? gift_reason::refused_by_telegram : known_rejection->reason;
     return {reason == gift_reason::unknown ? kind::unknown : kind::refused, reason, text};
