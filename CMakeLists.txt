@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 4.4)
-include(libs/compiler.cmake)
 project(coursegate VERSION 1.0.0 LANGUAGES CXX C)
+include(libs/compiler.cmake)
 coursegate_check_compiler()
 
 # Options -------------------------------------------------------------------------------------------
@@ -20,6 +20,7 @@ set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # There are no C++ modules, and a scan would
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 -DNDEBUG")
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+set(CMAKE_BUILD_RPATH $ORIGIN/lib) # where deploy/package/make puts the compiler's runtime libraries
 # The compiler is quicker when its heap is in huge pages, and when it collects no garbage below 1.5 GB.
 set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864)
 add_compile_options(--param=ggc-min-heapsize=1500000)
@@ -42,7 +43,8 @@ if(SANITIZE)
   # stray pointer by itself, and nothing here casts bytes to wider types.
   add_compile_options(-fno-sanitize=null,alignment,pointer-overflow,object-size,vptr)
   add_compile_options(--param=asan-use-after-return=0) # it multiplies the memory of every thread
-  add_link_options(-fsanitize=address,undefined)
+  # Some tests preload a library, which a shared runtime of AddressSanitizer refuses.
+  add_link_options(-fsanitize=address,undefined -static-libasan -static-libubsan)
   # In a position-independent program, the sanitizers' tables need half a million relocations at each start.
   add_link_options($<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-no-pie>)
 elseif(SANITIZE_THREADS)

@@ -4,8 +4,8 @@ set(install_hint "On Debian 12 or 13, run `deploy/local/install build build-test
 function(coursegate_check_compiler)
   if(NOT CMAKE_CXX_COMPILER_ID STREQUAL GNU OR CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
     message(FATAL_ERROR "Coursegate needs GCC 16 or later, but ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_ID} "
-      "${CMAKE_CXX_COMPILER_VERSION}. Put its g++ first in PATH or name it in CXX, delete ${CMAKE_BINARY_DIR}, "
-      "and configure again.")
+      "${CMAKE_CXX_COMPILER_VERSION}. Put its g++ first in PATH, or run deploy/local/install-toolchain. Then delete "
+      "${CMAKE_BINARY_DIR}, and configure again.")
   endif()
 endfunction()
 

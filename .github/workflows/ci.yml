@@ -19,11 +19,16 @@ jobs:
     steps:
       - name: Install git, which the checkout and the lints need
         run: |
-          apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+          apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git
           git config --system safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # clang-tidy checks the files that differ from main
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: deploy/local/install-toolchain --with-node
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v7

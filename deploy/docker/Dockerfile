@@ -11,8 +11,9 @@ ARG DEBIAN_RELEASE=12
 ARG FINAL_STAGE=with-sandbox
 
 FROM debian:${DEBIAN_RELEASE}-slim AS compiled
-COPY deploy/local/packages deploy/local/install /src/deploy/local/
-RUN /src/deploy/local/install build && rm -rf /var/lib/apt/lists/*
+COPY --from=mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
+COPY deploy/local/packages deploy/local/install deploy/local/install-toolchain /src/deploy/local/
+RUN /src/deploy/local/install build && /src/deploy/local/install-toolchain && rm -rf /var/lib/apt/lists/*
 COPY CMakeLists.txt /src/
 COPY libs /src/libs
 COPY proto-schemas /src/proto-schemas

@@ -13,8 +13,9 @@ HEALTHCHECK --interval=5s --timeout=31m --start-period=60s --retries=2 \
   CMD ["coursegate-ctl", "ready", "--watch", "1800", "--mark", "/dev/shm/ready"]
 
 FROM debian:bookworm-slim AS compiler
-COPY deploy/local/packages deploy/local/install /src/deploy/local/
-RUN /src/deploy/local/install build && rm -rf /var/lib/apt/lists/*
+COPY --from=mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
+COPY deploy/local/packages deploy/local/install deploy/local/install-toolchain /src/deploy/local/
+RUN /src/deploy/local/install build && /src/deploy/local/install-toolchain && rm -rf /var/lib/apt/lists/*
 
 FROM compiler AS compiled-core
 COPY deploy/docker/collect-programs /

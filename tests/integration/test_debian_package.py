@@ -1,8 +1,9 @@
-"""The Debian packages are made with only the tools that `deploy/local/install build` brings to a bare Debian,
+"""The Debian packages are made with only CPack and the tools that `deploy/local/install build` brings to a bare Debian,
 whatever else this machine has."""
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import tempfile
 
@@ -73,13 +74,19 @@ def build_packages(programs, tools, dist):
     )
 
 
-def check_libraries(installed, package, folder):
+def is_program(path):
+    return path.is_file() and path.read_bytes().startswith(b"\x7fELF")
+
+
+def check_libraries(installed, package, folder, more_depends=()):
     """Asks the loader, not the check that `make` runs."""
-    brought = installed.files_after_install(
-        choice[0] for choice in parse_dependencies(command_output("dpkg-deb", "--field", package, "Depends"))
-    )
+    depends = [choice[0] for choice in parse_dependencies(command_output("dpkg-deb", "--field", package, "Depends"))]
     command_output("dpkg-deb", "--extract", package, folder)
-    programs = [path for path in (folder / "usr/lib/coursegate").iterdir() if path.read_bytes().startswith(b"\x7fELF")]
+    if "coursegate" in depends:
+        (main,) = package.parent.glob("coursegate_*.deb")
+        return check_libraries(installed, main, folder, depends)
+    brought = installed.files_after_install([*depends, *more_depends]) | set(map(str, folder.rglob("*.so.*")))
+    programs = [path for path in (folder / "usr/lib/coursegate").iterdir() if is_program(path)]
     loaded = set(re.findall(r"=> (/\S+)", command_output("ldd", *programs)))
     lacking = sorted(path for path in loaded if os.path.realpath(path) not in brought)
     assert not lacking and loaded, f"{package.name}: of {len(loaded)} libraries its Depends do not bring {lacking}"
@@ -102,6 +109,7 @@ def link_build_tools(installed, folder):
     for tool in pathlib.Path("/usr/bin").iterdir():
         if os.path.realpath(tool) in build_files:
             (folder / tool.name).symlink_to(tool)
+    (folder / "cpack").symlink_to(shutil.which("cpack"))
     return folder
 
 

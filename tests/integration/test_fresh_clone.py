@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from support.debian_machines import CERTIFICATES
+from support.debian_machines import CERTIFICATES, micromamba
 from support.external_commands import attempt, require_compose
 
 pytestmark = [pytest.mark.optimised, pytest.mark.timeout(75 * 60)]
@@ -14,7 +14,7 @@ on_each_release = pytest.mark.parametrize("release", [12, 13])
 
 
 def run_on_bare_debian(clone, release, command, minutes):
-    """The container trusts the same certificates as this machine, and may open as many files."""
+    """The container has only the toolchain. It trusts the same certificates as this machine, and may open as many files."""
     name = f"coursegate-from-nothing-{os.getpid()}"
     options = [
         f"--name={name}",
@@ -23,11 +23,14 @@ def run_on_bare_debian(clone, release, command, minutes):
         "--shm-size=5g",  # tests/run keeps its database there
         f"--ulimit=nofile={resource.getrlimit(resource.RLIMIT_NOFILE)[1]}",
         f"--volume={clone}:/clone:ro",
+        f"--volume={micromamba()}:/usr/local/bin/micromamba:ro",
         f"--volume={CERTIFICATES}:{CERTIFICATES}:ro",
         "--env=NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt",
     ]
-    script = f"""apt-get update -qq && apt-get install -y -qq --no-install-recommends git >/dev/null 2>&1
-        git clone --quiet /clone /coursegate && cd /coursegate && exec {command}"""
+    script = f"""apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git >/dev/null 2>&1
+        git clone --quiet /clone /coursegate && cd /coursegate
+        deploy/local/install-toolchain --with-node
+        exec {command}"""
     try:
         subprocess.run(
             ["docker", "run", *options, f"debian:{release}-slim", "bash", "-euc", script],

@@ -11,7 +11,7 @@ import urllib.parse
 
 import pytest
 
-from support.debian_machines import bare_machines
+from support.debian_machines import bare_machines, micromamba
 from support.external_commands import attempt, docker_host_address, require_compose, require_docker, run
 from support.free_courses import SIGN_IN
 from support.installations import DOMAIN, PRESS_ENTER, compose_project, in_terminal, wait_for_page
@@ -76,6 +76,10 @@ def test_debian(clone, sandbox, release):
         if ready_packages():
             machine.upload(ready_packages(), "/srv/coursegate/dist")
             commands[commands.index("deploy/package/build")] = "apt-get update"
+        else:
+            machine.upload(micromamba(), "/usr/local/bin/")
+            machine.install("ca-certificates")
+            machine.run("/srv/coursegate/deploy/local/install-toolchain", timeout=COMMAND_SECONDS)
         output = ""
         for command in commands:
             if command.startswith("coursegate-ctl setup"):

@@ -2,7 +2,10 @@
 import contextlib
 import os
 import pathlib
+import shutil
 import tempfile
+
+import pytest
 
 from support.external_commands import attempt, require_docker, run
 from support.packages import debian_release, ready_packages
@@ -92,6 +95,11 @@ class DebianMachine:
 
     def assert_videos_open(self):
         assert "videos unlocked" in self.run(f"SANDBOX_URL={SANDBOX} coursegate-ctl demo").splitlines()[-1]
+
+
+def micromamba():
+    """This machine's program, with which deploy/local/install-toolchain gives a bare Debian its compiler."""
+    return shutil.which("micromamba") or pytest.skip("micromamba is not installed")
 
 
 @contextlib.contextmanager

@@ -2,11 +2,12 @@
 
 FROM debian:12-slim AS demo
 ENV LANG=C.UTF-8
-COPY packages install /opt/
-RUN bash /opt/install build build-tests run demo media container && apt-get clean
+COPY --from=mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
+COPY packages install install-toolchain /opt/
+RUN bash /opt/install build build-tests run demo media container && bash /opt/install-toolchain --with-node && apt-get clean
 
 FROM demo AS tests
-RUN bash /opt/install test sanitizers && apt-get clean
+RUN bash /opt/install test fuzz && apt-get clean
 
 FROM tests AS long-tests
 RUN bash /opt/install bench bench-full && apt-get clean

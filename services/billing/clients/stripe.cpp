@@ -16,8 +16,7 @@
 namespace coursegate::billing {
 namespace {
 
-// The API version of npm's `stripe` in tests/e2e/package.json. Without it, each seller's account would choose a
-// version.
+// The API version that this client was written for. Without it, each seller's account would choose a version.
 constexpr auto stripe_version = "2025-08-27.basil";
 constexpr std::chrono::seconds stripe_timeout{30};
 constexpr std::chrono::hours stripe_idempotency_ttl{23}; // 24 h by Stripe's own clock
