@@ -1,11 +1,17 @@
 // telegram_libraries.mjs SANDBOX: the bots of tests/integration/test_client_libraries.py, one per library.
 import assert from 'node:assert/strict';
 import { gunzipSync } from 'node:zlib';
+import { createRequire } from 'node:module';
 import { autoRetry } from '@grammyjs/auto-retry';
 import { Api as GrammyApi, Bot as GrammyBot, InputFile as GrammyFile } from 'grammy';
 import { Bot as ApiBot, InputFile as ApiFile } from 'node-telegram-bot-api';
 import { Telegraf } from 'telegraf';
 import { checkChannels } from './telegram_channels.mjs';
+
+// Telegraf's uploads stall on Node.js 26, where read() returns one chunk and no longer all that is buffered.
+createRequire(import.meta.url)('sandwich-stream').default.prototype.currentStreamOnReadable = function readAllChunks() {
+  for (let chunk = this.currentStream.read(); chunk !== null; chunk = this.currentStream.read()) this.push(chunk);
+};
 
 const [sandbox] = process.argv.slice(2);
 const bytes = Buffer.from('%PDF-1.4 an invoice');
