@@ -1,11 +1,11 @@
 // Each event's struct, schema and example must agree, in both directions.
 #include "known_events.hpp"
+#include "valijson_adapter.hpp"
 
 #include "coursegate/events/titles.hpp"
 #include "coursegate/slices/slices.hpp"
 
 #include <catch2/catch.hpp>
-#include <valijson/adapters/nlohmann_json_adapter.hpp>
 #include <valijson/schema.hpp>
 #include <valijson/schema_parser.hpp>
 #include <valijson/validation_results.hpp>
