@@ -184,7 +184,8 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
                 called = called || settles;
                 leave_idle(worker, called);
             }
-            if (polls && co_await run_housekeeping() && !called && !worker.lost_track) {
+            const bool is_empty = polls && co_await run_housekeeping();
+            if (is_empty && !called && !worker.lost_track) {
                 worker.claims = false; // the table was empty a moment ago
                 continue;
             }

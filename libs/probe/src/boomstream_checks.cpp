@@ -33,9 +33,11 @@ async::task<void> boomstream_checks::run()
         session_.skip_assumptions(
             {"B2", "B3", "B4", "B5", "B6", "B7", "B8", "B9", "B10", "B11", "B12", "B13", "B14", "B15", "B16"},
             "Requires two videos and consent to create test subscriptions.");
-        if (!all->empty())
-            co_await check_lists(
-                configuration.subscription.empty() ? all->front().code : configuration.subscription);
+        if (!all->empty()) {
+            const auto code =
+                configuration.subscription.empty() ? all->front().code : configuration.subscription;
+            co_await check_lists(code);
+        }
     }
     else if (std::ranges::any_of(*all, [](const auto& subscription) { return subscription.name.empty(); }))
         session_.record_verdict("B5", verdict::fails,

@@ -13,8 +13,8 @@ TEST_CASE("a user's many images delay another user by one image")
     const auto mallory = base::new_uuid();
     std::string finished;
     const auto upload = [&](char name) -> async::task<void> {
-        co_await site::reencode_image(
-            name == 'm' ? mallory : base::new_uuid(), {"poster", images::poster_limits}, dot);
+        const auto user = name == 'm' ? mallory : base::new_uuid();
+        co_await site::reencode_image(user, {"poster", images::poster_limits}, dot);
         finished += name;
     };
     boost::asio::io_context loop;

@@ -28,8 +28,8 @@ async::task<void> rtmp_socket::connect_to_origin(unsigned short port)
 async::task<std::string_view> rtmp_socket::read_some(std::span<char> buffer)
 {
     const auto target = asio::buffer(buffer.data(), buffer.size());
-    const auto size = co_await (tls_ ? tls_->async_read_some(target, asio::use_awaitable)
-                                     : socket_.async_read_some(target, asio::use_awaitable));
+    const auto size = tls_ ? co_await tls_->async_read_some(target, asio::use_awaitable)
+                           : co_await socket_.async_read_some(target, asio::use_awaitable);
     co_return std::string_view(buffer.data(), size);
 }
 
@@ -45,8 +45,9 @@ async::task<void> rtmp_socket::write(std::string_view bytes)
 {
     while (!bytes.empty()) {
         const auto source = asio::buffer(bytes.data(), bytes.size());
-        bytes.remove_prefix(co_await (tls_ ? tls_->async_write_some(source, asio::use_awaitable)
-                                           : socket_.async_write_some(source, asio::use_awaitable)));
+        const auto size = tls_ ? co_await tls_->async_write_some(source, asio::use_awaitable)
+                               : co_await socket_.async_write_some(source, asio::use_awaitable);
+        bytes.remove_prefix(size);
     }
 }
 

@@ -79,9 +79,9 @@ async::task<call_outcome> workers::send_call(call claimed)
             break;
         }
         case call_kind::extend: {
-            const auto response =
-                co_await (result.call.is_repeat ? context_.provider.grant(std::move(request))
-                                                : context_.provider.extend(std::move(request)));
+            const auto response = result.call.is_repeat
+                                      ? co_await context_.provider.grant(std::move(request))
+                                      : co_await context_.provider.extend(std::move(request));
             record_response(result, response);
             break;
         }

@@ -103,7 +103,8 @@ struct telegram_api::impl
         const bool is_late = bot != nullptr && state.now() < bot->polling.conflict_at;
         if (bot != nullptr && !is_late)
             bot->polling.conflict_at = state.now() + scaled;
-        const auto waited = co_await waiting.wait(is_late ? scaled : std::chrono::milliseconds(0));
+        const auto timeout = is_late ? scaled : std::chrono::milliseconds(0);
+        const auto waited = co_await waiting.wait(timeout);
         static_cast<void>(waited);
         const api_error out(409, "Conflict: " + description);
         co_return bot_error_response(out);

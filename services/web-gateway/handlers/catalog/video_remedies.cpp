@@ -82,8 +82,8 @@ async::task<http::response> video_remedy_form(gateway& app, http::request& reque
         if (gaining <= confirmed)
             move_videos(tx, by, view.course, lesson_id, target_id);
     };
-    auto error = co_await catch_form_error_text(
-        app.pages, viewer, adds ? add_to_subscription(app, by, view, video) : app.db.transact(save));
+    auto remedy = adds ? add_to_subscription(app, by, view, video) : app.db.transact(save);
+    auto error = co_await catch_form_error_text(app.pages, viewer, std::move(remedy));
     if (!error.empty())
         co_return co_await render_lessons_tab(app, request, viewer, std::move(error));
     if (gaining > confirmed)

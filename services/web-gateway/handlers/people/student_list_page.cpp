@@ -221,8 +221,8 @@ async::task<http::response> render_student_list(
     const auto& filter = params.filter;
     auto body = [&](db::transaction& tx) { return load_student_list(tx, viewer, params); };
     const bool is_heavy = params.order || !filter.search.empty() || !filter.audience.terms.empty();
-    const auto heavy_slot =
-        co_await app.user_limits.acquire_heavy_slot(is_heavy ? base::to_string(viewer.user_id) : "");
+    const std::string heavy_user = is_heavy ? base::to_string(viewer.user_id) : "";
+    const auto heavy_slot = co_await app.user_limits.acquire_heavy_slot(heavy_user);
     auto found = co_await app.db.snapshot(body);
     const page_translator tr(app.pages, viewer);
     const bool is_without_account = filter.is_without_account;

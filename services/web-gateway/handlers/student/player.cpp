@@ -261,8 +261,8 @@ async::task<http::response> play_route(gateway& app, http::request& request)
 {
     const auto viewer = co_await find_viewer(app, request);
     const auto page_reader = viewer ? reader_of(*viewer) : reader_of(request);
-    auto out = co_await player_frame_response(
-        app, request, player_host::site, viewer ? &*viewer : nullptr, page_reader);
+    const auto* signed_in = viewer ? &*viewer : nullptr;
+    auto out = co_await player_frame_response(app, request, player_host::site, signed_in, page_reader);
     co_return with_frame_headers(app, player_host::site, std::move(out));
 }
 
@@ -284,8 +284,8 @@ async::task<http::response> app_play_route(gateway& app, http::request& request)
         co_return with_frame_headers(app, player_host::app,
             render_frame_message(app, player_host::app, page_reader, 503,
                 msg("We are working on it. Please try again in a few seconds.")));
-    auto out = co_await player_frame_response(
-        app, request, player_host::app, viewer ? &*viewer : nullptr, page_reader);
+    const auto* signed_in = viewer ? &*viewer : nullptr;
+    auto out = co_await player_frame_response(app, request, player_host::app, signed_in, page_reader);
     co_return with_frame_headers(app, player_host::app, std::move(out));
 }
 

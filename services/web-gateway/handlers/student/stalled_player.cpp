@@ -123,8 +123,8 @@ stall_advice suggest_remedy(const texts::localizer& tr, const stall_diagnosis& f
 async::task<http::response> respond_to_stall(gateway& app, http::request& request)
 {
     const auto id_hash = base::sha256(request.path_parameters.at("secret_id"));
-    const auto viewer = co_await (request.path.starts_with("/app/") ? find_app_viewer_of_link(app, id_hash)
-                                                                    : find_viewer(app, request));
+    const auto viewer = request.path.starts_with("/app/") ? co_await find_app_viewer_of_link(app, id_hash)
+                                                          : co_await find_viewer(app, request);
     if (!viewer)
         co_return http::response::text(404, "");
     const bool is_automatic = http::query::parse(request.body).get("automatic") == "1";
