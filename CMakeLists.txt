@@ -21,11 +21,10 @@ set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 -DNDEBUG")
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 set(CMAKE_BUILD_RPATH $ORIGIN/lib) # where deploy/package/make puts the compiler's runtime libraries
-# The compiler is quicker when its heap is in huge pages, and when it collects no garbage below 1.5 GB.
+# The compiler is quicker when its heap is in huge pages.
 set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864)
-add_compile_options(--param=ggc-min-heapsize=1500000)
 
-add_compile_options(-Wall -Wextra -Wpedantic) #WERROR
+add_compile_options(-Wall -Wextra -Wpedantic -Werror)
 set(cxx_options
   -Wnon-virtual-dtor -Woverloaded-virtual
   -Wno-cpp # libpqxx 6.4 includes <ciso646>, which has a #warning.
@@ -42,6 +41,7 @@ if(SANITIZE)
   # These checks of pointers would add half to the build's time. AddressSanitizer stops at an access through a null or
   # stray pointer by itself, and nothing here casts bytes to wider types.
   add_compile_options(-fno-sanitize=null,alignment,pointer-overflow,object-size,vptr)
+  add_compile_options(--param=ggc-min-heapsize=1500000) # CI has the memory, and the compiler saves a tenth of its time.
   add_compile_options(--param=asan-use-after-return=0) # it multiplies the memory of every thread
   # Some tests preload a library, which a shared runtime of AddressSanitizer refuses.
   add_link_options(-fsanitize=address,undefined -static-libasan -static-libubsan)
