@@ -24,7 +24,9 @@ set(CMAKE_BUILD_RPATH $ORIGIN/lib) # where deploy/package/make puts the compiler
 # The compiler is quicker when its heap is in huge pages.
 set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864)
 
-add_compile_options(-Wall -Wextra -Wpedantic -Werror)
+add_compile_options(-Wall -Wextra -Wpedantic)
+# The optimiser's warnings are guesses that differ between versions, so they must not stop an operator's build.
+add_compile_options($<$<NOT:$<CONFIG:Release>>:-Werror>)
 set(cxx_options
   -Wnon-virtual-dtor -Woverloaded-virtual
   -Wno-cpp # libpqxx 6.4 includes <ciso646>, which has a #warning.
