@@ -21,12 +21,18 @@ set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 -DNDEBUG")
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 set(CMAKE_BUILD_RPATH $ORIGIN/lib) # where deploy/package/make puts the compiler's runtime libraries
+# One translation unit can take 3 GB, so a small server compiles fewer at once than it has cores.
+cmake_host_system_information(RESULT memory_mb QUERY TOTAL_PHYSICAL_MEMORY)
+math(EXPR max_compilers "(${memory_mb} + 2000) / 3000")
+set(CMAKE_JOB_POOLS compilers=${max_compilers})
+set(CMAKE_JOB_POOL_COMPILE compilers)
 # The compiler is quicker when its heap is in huge pages.
 set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864)
 
 add_compile_options(-Wall -Wextra -Wpedantic)
 # The optimiser's warnings are guesses that differ between versions, so they must not stop an operator's build.
-add_compile_options($<$<NOT:$<CONFIG:Release>>:-Werror>)
+# One of them takes each coroutine frame that Asio recycles for a mismatched delete.
+add_compile_options($<IF:$<CONFIG:Release>,$<$<COMPILE_LANGUAGE:CXX>:-Wno-mismatched-new-delete>,-Werror>)
 set(cxx_options
   -Wnon-virtual-dtor -Woverloaded-virtual
   -Wno-cpp # libpqxx 6.4 includes <ciso646>, which has a #warning.
