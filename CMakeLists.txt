@@ -81,6 +81,10 @@ pkg_check_modules(jemalloc REQUIRED IMPORTED_TARGET jemalloc)
 # Asio and Beast are compiled once (libs/async, libs/http) instead of in every file that includes them.
 add_compile_definitions(BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED)
 
+# A libstdc++ that was configured for an old C library, as conda-forge's is, times a condition variable by the wall
+# clock. Setting that clock back would stall our threads.
+add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
+
 # Otherwise an enum would silently become a number in JSON. site::json_of writes its word.
 add_compile_definitions(JSON_DISABLE_ENUM_SERIALIZATION=1)
 
