@@ -21,10 +21,10 @@ struct access_oracle
         const auto& facts = school.lessons.at(lesson);
         const auto& course = school.courses.at(course_of(lesson));
         const bool has_stepik_id = school.stepik_owner == account;
-        const auto on_stepik = [&](bool is_met) {
-            return is_met && has_stepik_id && course.joined_at
-                       ? unlock_list{{account, lesson, /*follows_stepik_id=*/true}}
-                       : unlock_list{};
+        const auto on_stepik = [&](bool is_met) -> unlock_list {
+            if (!is_met || !has_stepik_id || !course.joined_at)
+                return {};
+            return {{account, lesson, /*follows_stepik_id=*/true}};
         };
         if ((facts.date && !school.has_passed(facts.date)) || (has_stepik_id && course.has_left))
             return {};
