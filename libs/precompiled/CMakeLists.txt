@@ -15,11 +15,6 @@ precompile(common)
 if(BUILD_TESTING)
   precompile(tests CATCH_CONFIG_FAST_COMPILE) # an exception in an assertion ends its test case
   target_link_libraries(precompiled_tests PRIVATE coursegate_catch2)
-  # The tests' own code is checked less, which compiles faster. Its accesses to our objects are still checked.
-  if(SANITIZE)
-    target_compile_options(precompiled_tests PUBLIC
-      -fno-sanitize=undefined -fno-sanitize-address-use-after-scope --param=asan-stack=0)
-  endif()
 endif()
 
 add_library(optimised_templates INTERFACE)
