@@ -127,7 +127,7 @@ config read_config(runtime::environment& env)
         env.url("TELEGRAM_WEB_URL", "for tests: URL of Telegram Web, which may embed the Mini App in a frame",
             "https://web.telegram.org");
     // When the sandbox simulates Telegram, t.me would lead to somebody else's bot of that name.
-    out.telegram_links = !web.contains("telegram.org") ? web : "https://t.me";
+    out.telegram_links = web.contains("telegram.org") ? "https://t.me" : web;
     read_bots(env, out);
     out.webhook_port = static_cast<int>(env.integer("TELEGRAM_WEBHOOK_PORT",
         "port to listen on for Telegram webhooks; 0: any free port", 0, 65535, 8443));

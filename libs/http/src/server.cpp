@@ -228,8 +228,8 @@ async::task<void> server::start()
 {
     const auto core = impl_->core;
     const auto& options = core->settings;
-    const auto listen_address = (!options.host.contains(':') ? options.host : "[" + options.host + "]") +
-                                ":" + std::to_string(options.port);
+    const auto listen_address = (options.host.contains(':') ? "[" + options.host + "]" : options.host) + ":" +
+                                std::to_string(options.port);
     const auto refuse = [&](const std::string& problem) {
         error_code ignored;
         core->acceptor.close(ignored);

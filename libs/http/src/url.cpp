@@ -22,7 +22,7 @@ base::error invalid_url_error(std::string problem)
 
 std::string url::authority() const
 {
-    const auto name = !host.contains(':') ? host : "[" + host + "]";
+    const auto name = host.contains(':') ? "[" + host + "]" : host;
     return is_default_port() ? name : name + ":" + port;
 }
 

@@ -160,7 +160,7 @@ api_request build_request(const api_command& command, const field_values& all)
     }
     for (const auto& [name, text] : unused_fields)
         if (out.method == "GET")
-            out.target += (!out.target.contains('?') ? "?" : "&") + name + "=" + encoded[name];
+            out.target += (out.target.contains('?') ? "&" : "?") + name + "=" + encoded[name];
         else
             out.body[name] = parse_field_value(name, text);
     return out;

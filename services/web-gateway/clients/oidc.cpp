@@ -100,7 +100,7 @@ async::task<base::result<std::string>> oidc_client::authorization_url(oidc_auth_
     const auto urls = co_await discover_endpoints();
     if (!urls.has_value())
         co_return urls.error();
-    std::string out = urls->authorize + (!urls->authorize.contains('?') ? "?" : "&");
+    std::string out = urls->authorize + (urls->authorize.contains('?') ? "&" : "?");
     out += "response_type=code&client_id=" + base::percent_encode(settings_.client_id);
     out += "&scope=" + base::percent_encode(settings_.scope);
     out += "&redirect_uri=" + base::percent_encode(start.redirect_uri);

@@ -72,7 +72,7 @@ json get_me(world&, crypto_pay::app& by, const http::request&, const crypto_pay_
 {
     return json{{"app_id", by.id}, {"name", by.name},
         {"payment_processing_bot_username",
-            !by.token.contains(":testnet") ? "CryptoBot" : "CryptoTestnetBot"}};
+            by.token.contains(":testnet") ? "CryptoTestnetBot" : "CryptoBot"}};
 }
 
 json create_invoice(

@@ -76,7 +76,7 @@ http::response authorize_at_stepik(world& state, const http::request& request, r
             400, "<!doctype html><title>Error</title><h1>Error: invalid_request</h1>");
     if (request.method != "POST")
         return sign_in_page(state, query);
-    auto location = redirect_uri + (!redirect_uri.contains('?') ? "?" : "&");
+    auto location = redirect_uri + (redirect_uri.contains('?') ? "&" : "?");
     const auto allowed = query.get("allow"); // a person's button, or the button beside the id field
     auto person = to_integer(query.get("user").value_or(""));
     if (!person && allowed)

@@ -100,7 +100,7 @@ std::string signed_login_url(
 {
     const auto fragment = std::min(url.find('#'), url.size());
     const auto address = url.substr(0, fragment);
-    return address + (!address.contains('?') ? "?" : "&") + as_query(signed_login(person, bot, now)) +
+    return address + (address.contains('?') ? "&" : "?") + as_query(signed_login(person, bot, now)) +
            url.substr(fragment);
 }
 
