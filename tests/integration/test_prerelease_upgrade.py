@@ -60,6 +60,7 @@ def build_earlier_programs(commit, preset, target):
     if not tree.exists():
         run("git", "clone", "--no-checkout", ROOT, tree)
     run("git", "checkout", commit, cwd=tree)
+    run("deploy/local/install", "build", "build-tests", cwd=tree, timeout=1800)  # It has another compiler.
     run("deploy/local/build", preset, target, cwd=tree, timeout=3600)
     return tree / "build/bin"
 
