@@ -399,6 +399,16 @@ LONG_HISTORIES = {
     ),
     "failing-page": ("A", "toggle_unlock_on_review A\narchive B\nfail stepik failing_page\nsolve ann A2 all"),
     "failing-page-of-a-copy": ("B", "copy_course B\nfail stepik failing_page\nsolve bob A2 all\nsolve bob C2 all"),
+    "open-circuit": (
+        "B",
+        """
+        fail boomstream hangs
+        set_rule B1 on_enrollment keep
+        set_rule B2 on_enrollment keep
+        wait_a_day
+        solve ann A2 all
+        """,
+    ),
     "late-call-fails": (
         "B",
         """

@@ -1,4 +1,5 @@
 // A call that stays unconfirmed for any reason is reported as a problem until it succeeds.
+#include "coursegate/faults/boomstream_errors.hpp"
 #include "fixture.hpp"
 
 using namespace coursegate;
@@ -48,6 +49,20 @@ struct failing_world : world
         CHECK(problem_kinds().empty());
     }
 
+    // Leaves Anna with lesson 12, and with a call for lesson 11 that is due and has never been tried.
+    void wait_behind_a_confirmed_call()
+    {
+        run_scenario([&]() -> async::task<void> {
+            co_await record_and_deliver_pass(101, 12);
+            co_await wait_for_grant_state(anna, 12, "confirmed");
+            sql("insert into accounts.boomstream_pause (paused_by, reason) values ('ops', 'a test')");
+            co_await record_and_deliver_pass(101, 11);
+            co_await wait_for_grant_state(anna, 11, "pending");
+        });
+        CHECK(problem_kinds() == "writes_paused");
+        sql("delete from accounts.boomstream_pause");
+    }
+
     base::uuid anna{};
 };
 
@@ -70,15 +85,7 @@ TEST_CASE_METHOD(failing_world,
 TEST_CASE_METHOD(failing_world,
     "a student who has waited for five minutes is a problem, unless the queue moves", "[failing]")
 {
-    run_scenario([&]() -> async::task<void> {
-        co_await record_and_deliver_pass(101, 12);
-        co_await wait_for_grant_state(anna, 12, "confirmed");
-        sql("insert into accounts.boomstream_pause (paused_by, reason) values ('ops', 'a test')");
-        co_await record_and_deliver_pass(101, 11);
-        co_await wait_for_grant_state(anna, 11, "pending");
-    });
-    CHECK(problem_kinds() == "writes_paused");
-    sql("delete from accounts.boomstream_pause");
+    wait_behind_a_confirmed_call();
     // Runs the SQL, and returns the waiting student's state, followed by the kind of problem if there is one.
     const auto waiting_after = [&](const std::string& change) {
         sql(change);
@@ -106,6 +113,30 @@ TEST_CASE_METHOD(failing_world,
     CHECK(waiting_with_call("priority = 'backfill'") == "overdue videos_waiting");
     CHECK(waiting_after("update access.provider_health set ok = false") == "overdue boomstream");
     CHECK(waiting_after("update catalog.courses set access_until = now()").empty());
+}
+
+TEST_CASE_METHOD(failing_world,
+    "a call that an outage holds back is a problem after two minutes, with its cause", "[failing]")
+{
+    const auto [outage, sentence] = GENERATE(table<std::string, std::string>({
+        {"circuit = 'open'", "Boomstream is not responding."},
+        {"circuit = 'trial'", "Boomstream is not responding."},
+        {"paused_until = now() + interval '10 minutes'",
+            "There are too many requests to Boomstream at the moment."},
+    }));
+    wait_behind_a_confirmed_call();
+    sql("update access.grants set queued_at = now() - interval '3 minutes';"
+        "update access.buyers set settled_at = now() - interval '6 minutes'");
+    CHECK(problem_kinds().empty());
+
+    sql("update access.call_budgets set " + outage);
+    REQUIRE(problem_kinds() == "videos_waiting");
+    const auto error = query_value("select error from catalog.waiting_students");
+    CHECK(faults::describe_boomstream_error(error).text == sentence);
+
+    // A short outage must not raise an alarm in each course that has a backlog.
+    sql("update access.buyers set settled_at = now()");
+    CHECK(problem_kinds().empty());
 }
 
 TEST_CASE_METHOD(failing_world, "a pass whose event was lost is a problem", "[failing]")

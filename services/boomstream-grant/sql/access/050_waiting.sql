@@ -16,6 +16,8 @@ create or replace view v_recent_confirmations as
 -- The videos of unlocked lessons whose code does not play, with the call that they wait for, if there is one.
 --   boom_media: null for a grant that is not confirmed. It lacks all the videos of its subscription, and keeps naming a
 --     replaced one while its call is in flight.
+--   error: why the call has failed. An open circuit or a pause keeps a call from being tried, so that is its error,
+--     unless it is queued. faults::describe_boomstream_error() knows the two texts.
 --   is_queued: that call has never failed, and its course's calls are being confirmed.
 --   is_refused: no call is made until a person asks for it.
 -- `offset 0` keeps the test for recent confirmations one lookup for each course (decision 109).
@@ -27,13 +29,16 @@ create or replace view v_undelivered_videos as
         when call.state = 'live' then coalesce(call.failing_since, call.due_at, call.requested_at, call.settled_at)
         else coalesce(call.created_at, g.updated_at)
       end as since,
-      coalesce(call.reason, g.provider_reason) as error,
+      coalesce(call.reason, g.provider_reason, case when call.is_untried and not queue.is_queued then (
+        select case
+          when circuit <> 'closed' then 'too many recent failures'
+          when paused_until > now() then 'too many requests'
+        end
+        from call_budgets
+        where provider = 'boomstream'
+      ) end) as error,
       g.state = 'failed' and g.next_attempt_at is null as is_refused,
-      call.is_untried is true and call.course_id in (
-        select course_id
-        from provider_health h
-        where exists (select from v_recent_confirmations c where c.course_id = h.course_id offset 0)
-      ) as is_queued
+      queue.is_queued
     from (
       select g.*, video
       from grants g, unnest(case when state = 'confirmed' then videos else '{null}' end) video
@@ -59,6 +64,13 @@ create or replace view v_undelivered_videos as
       order by b.failures + b.unsent_count desc, b.state = 'live'
       limit 1
     ) call on true
+    cross join lateral (
+      select call.is_untried is true and call.course_id in (
+        select course_id
+        from provider_health h
+        where exists (select from v_recent_confirmations c where c.course_id = h.course_id offset 0)
+      ) as is_queued
+    ) queue
     where g.entitled_by is distinct from 'canary'
       and (
         select d.open
