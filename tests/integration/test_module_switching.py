@@ -14,7 +14,7 @@ import subprocess
 import psycopg2
 import pytest
 
-from support.crash_points import crash_library
+from support.crash_points import STRIDE, crash_library
 from support.queue_pool import queues_of
 from support.world import World, eventually, free_port, services, eval_on_broker
 
@@ -197,8 +197,8 @@ def assert_billing_is_connected_if_it_can_write(operator):
 @pytest.mark.parametrize("verb, opposite", [("enable", "disable"), ("disable", "enable")])
 def test_killed_command_can_be_completed_or_undone(verb, opposite):
     """The command makes thousands of socket calls, most of them within a few transactions. It is killed at every
-    CRASHPOINT_STEP-th, from a random first one."""
-    step = int(os.environ.get("CRASHPOINT_STEP", 100))
+    hundredth, from a random first one."""
+    step = 100 * STRIDE
     with new_installation(f"crash-modules-{verb}") as operator:
         expected = {}
         for action in verb, opposite:
