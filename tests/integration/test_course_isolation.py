@@ -1,6 +1,7 @@
 """With production's limits, neither faults nor bulk work of the sample course delay a student of the second one."""
 import base64
 import contextlib
+import itertools
 import json
 import time
 import urllib.request
@@ -12,7 +13,7 @@ from support.world import COURSE, PRODUCTION_LIMITS, World, call, eventually
 
 pytestmark = pytest.mark.modules()
 
-FIRST_CLICKER = 700_000_001
+CLICKERS = itertools.count(700_000_001)
 CROWD = 100
 
 
@@ -26,16 +27,20 @@ def owner_of_sample_course(world):
     return call(world.sandbox_url, "GET", "/api/stepics/1", token=token)[1]["users"][0]["id"]
 
 
+def set_up_courses(world, students):
+    world.start_all(boomstream_grant=PRODUCTION_LIMITS["boomstream_grant"])
+    world.crowd = world.enrol(students)
+    world.connect_course()
+    (world.lesson,) = add_second_course(world, 1)
+    world.owner = owner_of_sample_course(world)
+    swept = "select count(*) = 2 from learning.courses where last_sweep_good"
+    eventually(60, "both courses are swept", lambda: world.sql(swept)[0][0])
+
+
 @pytest.fixture(scope="module")
 def school():
     with World("course_isolation") as world:
-        world.start_all(boomstream_grant=PRODUCTION_LIMITS["boomstream_grant"])
-        world.crowd = world.enrol(CROWD)
-        world.connect_course()
-        (world.lesson,) = add_second_course(world, 1)
-        world.owner = owner_of_sample_course(world)
-        swept = "select count(*) = 2 from learning.courses where last_sweep_good"
-        eventually(60, "both courses are swept", lambda: world.sql(swept)[0][0])
+        set_up_courses(world, CROWD)
         yield world
         world.assert_no_crashes()
 
@@ -46,6 +51,7 @@ def restart_sync(world, **settings):
     world.sql("update learning.call_budgets set paused_until = '-infinity'")
     world.sql("delete from learning.credential_pauses")
     world.sql("delete from learning.student_checks")
+    world.sql("delete from learning.lookups")
     world.start("stepik-sync", **settings)
 
 
@@ -150,13 +156,15 @@ def large_sweep(world):
 
 def wrong_secret(world):
     world.connect_course(stepik_client_secret="wrong-secret")
-    request_reads(world, 10)
-    refused = "select from learning.course_health where course_id = %s and token_state <> 'ok'"
-    eventually(30, "the secret is refused", lambda: world.sql(refused, COURSE))
-    yield
+    try:
+        request_reads(world, 10)
+        refused = "select from learning.course_health where course_id = %s and token_state <> 'ok'"
+        eventually(30, "the secret is refused", lambda: world.sql(refused, COURSE))
+        yield
+    finally:
+        world.connect_course()
 
 
-# The effects of the last three cannot be undone, so they come last.
 CASES = [
     rate_limit,
     hanging_calls,
@@ -165,7 +173,6 @@ CASES = [
     crowd_of_clicks,
     structure_sync,
     lookups_and_email_searches,
-    large_sweep,
     wrong_secret,
 ]
 
@@ -174,12 +181,10 @@ CASES = [
 GOAL = pytest.param(5, marks=[pytest.mark.long("faults"), pytest.mark.optimised, pytest.mark.speed])
 
 
-@pytest.mark.parametrize("seconds", [30, GOAL])
-@pytest.mark.parametrize("case", CASES)
-def test_a_link_in_another_course_offers_its_video(school, case, seconds):
+def assert_link_offers_video(school, case, seconds):
     school.control("DELETE", "/faults")
     restart_sync(school, **PRODUCTION_LIMITS["stepik_sync"])
-    student = FIRST_CLICKER + CASES.index(case)
+    student = next(CLICKERS)
     account = school.gateway("POST", "/v1/users", {"email": f"{student}@example.org", "stepik_user_id": student})
     browser = school.visitor(account["email"])
     link = f"/go/{SECOND_COURSE}/{school.lesson}"
@@ -193,3 +198,17 @@ def test_a_link_in_another_course_offers_its_video(school, case, seconds):
             seconds, "the video is offered", lambda: 'class="player' in browser.get(f"{link}?update=1"), every=0.2
         )
         print(f"{case.__name__}: {time.monotonic() - clicked:.1f} s")
+
+
+@pytest.mark.parametrize("seconds", [30, GOAL])
+@pytest.mark.parametrize("case", CASES)
+def test_a_link_in_another_course_offers_its_video(school, case, seconds):
+    assert_link_offers_video(school, case, seconds)
+
+
+@pytest.mark.parametrize("seconds", [30, GOAL])
+def test_a_link_in_another_course_offers_its_video_during_a_large_sweep(world, seconds):
+    """Its students would stay in the course, so it has a system of its own."""
+    set_up_courses(world, students=1)
+    assert_link_offers_video(world, large_sweep, seconds)
+    world.assert_no_crashes()
