@@ -11,7 +11,7 @@ import psycopg2
 
 from support import slices
 
-STATEMENT = re.compile(r"\s*(--.*\s*)*\(*(select|insert|update|delete|with|merge)\s", re.I)
+STATEMENT = re.compile(r"\s*(--.*\n\s*)*\(*(select|insert|update|delete|with|merge)\s", re.I)
 SELECT_REQUIRED_COLUMNS = """
     select c.oid::regclass::text, array(select attname::text from pg_attribute
       where attrelid = c.oid and attnum > 0 and attnotnull and not atthasdef and attidentity = '')
