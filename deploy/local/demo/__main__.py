@@ -192,7 +192,7 @@ def run(exits_after_first_grants, cleanup):
     check_disk_space()
     build = Build([*CORE_PROGRAMS, "coursegate-ctl"], LOGS / "build.log")
     cleanup.callback(build.stop)
-    with step(f"building the core (first build: about 3 minutes on two cores); log: {build.log}", build.progress):
+    with step(f"building the core (first build: about 5 minutes on two cores); log: {build.log}", build.progress):
         install("run")
         build.wait()
     if not exits_after_first_grants:
