@@ -240,7 +240,7 @@ struct database::impl
 
     static inline bool is_reusing = false;
     static inline std::mutex spares_mutex;
-    static inline std::vector<std::unique_ptr<impl>> spares; // the oldest first
+    static std::vector<std::unique_ptr<impl>> spares; // the oldest first
 
     std::string base_url;
     std::string name;
@@ -248,6 +248,9 @@ struct database::impl
     std::unique_ptr<db::session> owner;
     std::optional<initial_state> initial;
 };
+
+// Not inline, because clang would need the complete class for that.
+std::vector<std::unique_ptr<database::impl>> database::impl::spares;
 
 database::reuse::reuse()
 {
