@@ -3,6 +3,7 @@
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/events/access_rule_changed.hpp"
 #include "coursegate/events/entitlement_changed.hpp"
+#include "coursegate/events/event.hpp"
 #include "coursegate/events/lesson_passed.hpp"
 #include "coursegate/events/student_enrolled.hpp"
 #include "coursegate/events/student_left.hpp"

@@ -1,4 +1,5 @@
 // Races with transaction boundaries and clock changes. Each test freezes the critical moment, so it is deterministic.
+#include "coursegate/events/device_reset_requested.hpp"
 #include "coursegate/slices/extension_views.hpp"
 #include "fixture.hpp"
 

@@ -1,6 +1,7 @@
 #include "clients/staff_api.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/courses/access_trail.hpp"
 
 namespace coursegate::telegram_bot {
 namespace {

@@ -2,6 +2,7 @@
 
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/texts/catalogue.hpp"
+#include "domain/facts/grant.hpp"
 #include "domain/grant_enums.hpp"
 #include "storage/courses/secret_encryption.hpp"
 #include "storage/planning/access_codes.hpp"

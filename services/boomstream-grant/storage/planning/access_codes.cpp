@@ -2,6 +2,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/db/transaction.hpp"
+#include "domain/facts/grant.hpp"
 #include "storage/courses/secret_encryption.hpp"
 #include "storage/courses/seen_subscriptions.hpp"
 

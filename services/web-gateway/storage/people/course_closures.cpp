@@ -4,6 +4,7 @@
 #include "storage/accounts/profile.hpp"
 #include "storage/people/student_expiry.hpp"
 
+#include "coursegate/courses/student_snapshot.hpp"
 #include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/events/entitlement_changed.hpp"
