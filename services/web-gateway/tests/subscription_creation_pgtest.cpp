@@ -166,6 +166,7 @@ TEST_CASE(
     course.run_attempts();
     CHECK(course.create_calls == 0);
     CHECK_FALSE(course.asks_for_code());
+    CHECK(course.author.get("/admin/courses/5/lessons/501/preview").contains("Subscription: being created"));
 
     course.gateway.sql("delete from accounts.boomstream_pause");
     course.run_attempts();
@@ -201,6 +202,7 @@ TEST_CASE("the author is asked for an existing subscription after a refusal, or 
     CHECK(course.create_calls == 2);
     CHECK(course.default_subscription().empty());
     CHECK(course.asks_for_code());
+    CHECK(course.author.get("/admin/courses/5/lessons/501/preview").contains("has no subscription"));
     CHECK(course.author.get("/admin/courses/5/lessons/501/free").contains("Subscription code for visitors"));
 
     if (course.behaviour == creation::makes_group)

@@ -7,6 +7,7 @@
 #include "handlers/middleware/staff_auth.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/catalog/player_statuses.hpp"
+#include "storage/catalog/subscriptions.hpp"
 #include "storage/catalog/video_previews.hpp"
 #include "storage/student/playback_attempts.hpp"
 
@@ -28,13 +29,15 @@ BOOST_DEFINE_ENUM_CLASS(playback_witness, player, author, window)
 constexpr std::chrono::minutes max_preview_wait{1};
 
 // Why the video has no code; empty if it has one or may still get one.
-std::string preview_blocker(
-    const page_translator& tr, const media_view& view, const media_part& video, const video_preview* preview)
+std::string preview_blocker(const page_translator& tr, const media_view& view,
+    const subscription_status& subscription, const media_part& video, const video_preview* preview)
 {
     if (!view.api_key)
         return tr.text(msg("This course has no Boomstream API key yet."));
     if (!subscription_of(view.media, video))
-        return tr.text(msg("This video has no subscription. Enter one in the course settings."));
+        return tr.text(subscription.is_pending
+                           ? msg("Subscription: being created")
+                           : msg("This video has no subscription. Enter one in the course settings."));
     if (preview == nullptr || !preview->code.empty())
         return {};
     if (!preview->error.empty())
@@ -64,13 +67,16 @@ async::task<http::response> video_preview_page(gateway& app, http::request& requ
     const bool may_watch = rights_of(viewer).can_edit(id); // support opens the page, but gets no code
     std::map<std::string, video_preview> previews;
     player_status status{};
+    subscription_status subscription;
     bool needs_window_check = false;
     const auto view = co_await app.db.snapshot([&](db::transaction& tx) {
         status = load_player_status(tx, id);
         needs_window_check = have_all_left_for_window(tx, id);
         if (may_watch)
             previews = load_video_previews(tx, app.keys, id);
-        return read_media_view(tx, app, id);
+        auto found = read_media_view(tx, app, id);
+        subscription = subscription_status_of(tx, id);
+        return found;
     });
     const auto& lesson = require_course_lesson(view, path_id(request, "lesson_id"));
     const page_translator tr(app.pages, viewer);
@@ -82,7 +88,7 @@ async::task<http::response> video_preview_page(gateway& app, http::request& requ
             continue;
         const auto found = previews.find(video.boom_media);
         const auto* preview = found == previews.end() ? nullptr : &found->second;
-        const auto blocker = preview_blocker(tr, view, video, preview);
+        const auto blocker = preview_blocker(tr, view, subscription, video, preview);
         nlohmann::json part{{"caption", video_caption(view, video)}, {"blocker", blocker},
             {"badge", video_badge_json(tr, &video)}};
         if (preview == nullptr || !blocker.empty())
