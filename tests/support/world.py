@@ -28,6 +28,8 @@ import time
 import urllib.parse
 
 import psycopg2
+from psycopg2.errors import DeadlockDetected
+from psycopg2.extensions import TRANSACTION_STATUS_IDLE
 
 import services
 from support import slices, telegram_contract
@@ -37,6 +39,7 @@ from visitor import Visitor
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 DAEMONS = ("web-gateway", "stepik-sync", "boomstream-grant")  # tests that need telegram-bot start it
+MAX_DEADLOCKS = 5  # of one statement
 MAX_TEMPLATES = 16  # each build has one for each set of modules
 COURSE = 247644
 TOKEN = "integration-token-0123456789abcdef"
@@ -474,18 +477,23 @@ class World:
         return response
 
     def sql(self, text, *params):
-        if self._connection is None or self._connection.closed:
-            self._connection = psycopg2.connect(self.database_url())
-            self._connection.autocommit = True
-        try:
-            with self._connection.cursor() as cursor:
-                cursor.execute(text, params or None)
-                return cursor.fetchall() if cursor.description is not None else []
-        except psycopg2.Error:
-            with contextlib.suppress(psycopg2.Error):
-                self._connection.close()
-            self._connection = None
-            raise
+        """Returns the rows. A test's statement may take its locks in another order than a running daemon, so it is
+        retried after a deadlock, as the daemon's is. One within an open transaction cannot be."""
+        for retries_left in reversed(range(MAX_DEADLOCKS)):
+            if self._connection is None or self._connection.closed:
+                self._connection = psycopg2.connect(self.database_url())
+                self._connection.autocommit = True
+            can_retry = retries_left and self._connection.info.transaction_status == TRANSACTION_STATUS_IDLE
+            try:
+                with self._connection.cursor() as cursor:
+                    cursor.execute(text, params or None)
+                    return cursor.fetchall() if cursor.description is not None else []
+            except psycopg2.Error as error:
+                with contextlib.suppress(psycopg2.Error):
+                    self._connection.close()
+                self._connection = None
+                if not (can_retry and isinstance(error, DeadlockDetected)):
+                    raise
 
     def disconnect(self):
         """The next sql() connects again."""
