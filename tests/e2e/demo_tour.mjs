@@ -30,10 +30,7 @@ async function connectCourse(page) {
 
   await page.goto(`${site}/admin/problems`);
   await page.waitFor('main', 'Playback is not confirmed');
-  await until('the subscription is created', async () => {
-    await page.goto(`${site}/admin/courses/${COURSE}/preview`);
-    return page.evaluate(() => !document.querySelector('main').textContent.includes('Subscription: being created'));
-  });
+  await page.goto(`${site}/admin/courses/${COURSE}/preview`);
   await page.click('main form[action$=preview] button', 'Preview');
   await assertPlays(page.frame('iframe.player'));
   await page.waitFor('[data-confirmed]');

@@ -166,11 +166,14 @@ TEST_CASE(
     course.run_attempts();
     CHECK(course.create_calls == 0);
     CHECK_FALSE(course.asks_for_code());
-    CHECK(course.author.get("/admin/courses/5/lessons/501/preview").contains("Subscription: being created"));
+    REQUIRE(course.submit("lessons/501/preview", {}).status == 303);
+    CHECK(course.author.get("/admin/courses/5/lessons/501/preview").contains("Preparing the preview"));
+    CHECK(course.gateway.count_rows("catalog.v_video_previews") == 0);
 
     course.gateway.sql("delete from accounts.boomstream_pause");
     course.run_attempts();
     CHECK(course.default_subscription() == "OURS1");
+    CHECK(course.gateway.count_rows("catalog.v_video_previews where subscription_code = 'OURS1'") == 1);
     course.attach(503, "CCCCCCCC");
     CHECK(course.videos["OURS1"] == std::set<std::string>{"AAAAAAAA", "BBBBBBBB", "CCCCCCCC"});
 

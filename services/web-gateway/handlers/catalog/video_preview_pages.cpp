@@ -34,10 +34,8 @@ std::string preview_blocker(const page_translator& tr, const media_view& view,
 {
     if (!view.api_key)
         return tr.text(msg("This course has no Boomstream API key yet."));
-    if (!subscription_of(view.media, video))
-        return tr.text(subscription.is_pending
-                           ? msg("Subscription: being created")
-                           : msg("This video has no subscription. Enter one in the course settings."));
+    if (!subscription_of(view.media, video) && !subscription.is_pending)
+        return tr.text(msg("This video has no subscription. Enter one in the course settings."));
     if (preview == nullptr || !preview->code.empty())
         return {};
     if (!preview->error.empty())

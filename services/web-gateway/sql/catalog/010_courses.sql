@@ -171,8 +171,12 @@ create or replace view v_free_lesson_requests as
     join used_subscriptions s on s.course_id = c.course_id and s.subscription_code = c.free_lessons_subscription_code
     where s.kind = 'single' and s.videos = 0;
 
+-- A preview has an empty code if it was requested before the course had its subscription.
 create or replace view v_video_previews as
-    select preview_id, course_id, boom_media, subscription_code, ends_at from video_previews where ends_at > now();
+    select preview_id, course_id, boom_media,
+           coalesce(nullif(subscription_code, ''), default_subscription) as subscription_code, ends_at
+    from video_previews join courses using (course_id)
+    where ends_at > now() and (subscription_code <> '' or default_subscription is not null);
 
 create or replace view courses_missing_subscription as select course_id from access.v_audit_findings where kind = 'subscription_gone';
 

@@ -14,9 +14,10 @@ namespace {
 
 constexpr db::statement upsert_video_previews{"catalog.upsert_video_previews", R"(
     insert into catalog.video_previews as p (course_id, boom_media, subscription_code, ends_at)
-    select course_id, boom_media, effective_subscription, now() + interval '30 minutes' + coalesce(seconds, 0) * interval '1 second'
+    select course_id, boom_media, coalesce(effective_subscription, ''),
+      now() + interval '30 minutes' + coalesce(seconds, 0) * interval '1 second'
     from catalog.v_lesson_media left join access.v_media using (course_id, boom_media)
-    where course_id = $1 and lesson_id = $2 and effective_subscription is not null order by boom_media
+    where course_id = $1 and lesson_id = $2 order by boom_media
     on conflict (course_id, boom_media) do update set preview_id = excluded.preview_id, requested_at = now(),
       subscription_code = excluded.subscription_code, ends_at = excluded.ends_at
     where p.requested_at < now() - interval '1 minute' or p.subscription_code <> excluded.subscription_code)"};

@@ -18,7 +18,8 @@ struct video_preview
 };
 
 // Starts a preview of each video of the lesson, and ends the previous one: a subscription may allow only one device for
-// a code. A preview of the last minute stays, so that repeated clicks add no buyers.
+// a code. A preview of the last minute stays, so that repeated clicks add no buyers. The preview of a
+// video without a subscription waits until the course has one.
 void request_video_previews(
     db::transaction& tx, const site::actor& by, std::int64_t course_id, std::int64_t lesson_id);
 
