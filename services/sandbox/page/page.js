@@ -155,6 +155,8 @@ function unlockedLessons() {
 function lessonRow(lesson, progress, open) {
   const link = open.get(lesson.media);
   const done = progress.total > 0 && progress.passed === progress.total;
+  // A buyer with a generated address is not found, so an empty list says nothing about a lesson without open tasks.
+  const isLockKnown = open.size > 0 || progress.passed < progress.total;
   const stepsId = `steps-${lesson.lesson}`;
   const stepsOpen = state.openSteps.has(lesson.lesson);
   const passedSteps = new Set(progress.passed_steps);
@@ -181,7 +183,7 @@ function lessonRow(lesson, progress, open) {
           : element('span', { class: 'quiet' }, t('theory')),
         link
           ? element('a', { class: 'lock open', href: link, target: '_blank', rel: 'noopener' }, t('watchable'))
-          : element('span', { class: 'lock quiet' }, t('locked'))),
+          : element('span', { class: 'lock quiet' }, isLockKnown ? t('locked') : '')),
       progress.total > 0
         ? element('div', { class: 'actions' },
           progress.total > 1
