@@ -1,6 +1,7 @@
 // Image files as cameras and editors write them.
 #pragma once
 
+#include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 #include <functional>
