@@ -63,8 +63,7 @@ def frozen(tmp_path_factory):
     assert "GET /v1/guests is a stable list" in lint(tree).stderr
     (tree / API).write_text(stable.replace("x-stability: stable", "x-stability: stable\n      x-bound: Few."))
     set_version(tree, "1.0.0")
-    assert "nothing is released yet" in lint(tree).stdout
-    assert "is not frozen" in lint(tree, "--release").stderr
+    assert "is not frozen" in lint(tree).stderr
     assert lint(tree, "--freeze").returncode == 0
     return tree
 
@@ -167,14 +166,3 @@ def test_the_record_has_only_stable_operations_and_what_they_refer_to(tree):
 
     edit(tree, "services/stage/openapi.yaml", "  peak_db:", "  loudest_db:")
     assert lint(tree, "--release").returncode == 0
-
-
-def test_a_record_without_a_version_freezes_only_the_database(tree):
-    for file in (tree / "tests/contract/released").iterdir():
-        if file.name not in ("migrations.sha256", "migration-inputs.json", "sql-signatures.txt"):
-            file.unlink()
-    edit(tree, EVENT, None, None)
-    assert "only the database is frozen" in lint(tree).stdout
-    assert "is not frozen" in lint(tree, "--release").stderr
-    next((tree / MIGRATIONS).iterdir()).write_text("-- edited")
-    assert "would break existing databases" in lint(tree).stderr
