@@ -103,6 +103,8 @@ def test_one_dashboard(school):
     def open_dashboard(student):
         assert 'data-state="open"' in dashboard_of(world, student)
 
+    # The grants before may have changed the statistics, above all while another test kept a transaction open.
+    world.sql("vacuum analyze")
     halfway = [(25 + n * KINDS_OF_STUDENTS) % STUDENTS for n in range(REPEATS)]
     assert_within(MAX_PER_DASHBOARD, *cost_of(world, open_dashboard, halfway))
 
