@@ -36,14 +36,16 @@ SLOWEST_GROUPS = (
     "e2e/shows",
     "e2e/rewards",
     "e2e/renewals",
+    "e2e/every_page",
     "integration/histories",
     "e2e/site",
-    "e2e/every_page",
     "e2e/course",
     "e2e/password",
     "integration/demo",
     "integration/telegram_bot",
 )
+# CI has no time for these groups, so their tests belong to the long part scenarios.
+LONG_GROUPS = ("e2e/live", "e2e/posts", "e2e/renewals", "e2e/rewards", "e2e/shows")
 SUITE_MODULES = {
     "e2e/live": ("stage", "publisher", "guest-list", "rewards"),
     "e2e/posts": ("publisher", "fulfilment", "guest-list", "rewards", "stage"),
@@ -62,8 +64,8 @@ def pytest_addoption(parser):
 
 
 def pytest_configure(config):
-    # The workers inherit the folders. Long tests get none: they stop or reconfigure the broker, or measure speed.
-    if not hasattr(config, "workerinput") and not config.getoption("long"):
+    # The workers inherit the folders. The other long parts get none: they stop or reconfigure the broker, or measure speed.
+    if not hasattr(config, "workerinput") and config.getoption("long") in (None, "scenarios"):
         stack = contextlib.ExitStack()
         stack.enter_context(spare_queue_folder(remove_queues))
         stack.enter_context(telegram_contract.recording())
@@ -119,6 +121,8 @@ def is_selected(item):
     is_in_tier = part in ("all", long.args[0]) if long else not part
     if part == "newest-servers" and item.get_closest_marker("newest_servers"):
         is_in_tier = True
+    if part == "scenarios" or not part and (module or word):  # Only CI has no time for these.
+        is_in_tier = not long or long.args[0] == "scenarios"
     return is_in_tier and (word in item.nodeid or word in item.nodeid.replace("/test_", "/"))
 
 
@@ -134,6 +138,8 @@ def pytest_collection_modifyitems(config, items):
             check_long_part(long.args[0], item.nodeid)
             if not item.get_closest_marker("timeout"):
                 item.add_marker(pytest.mark.timeout(LONG_TIMEOUT_SECONDS))
+        elif group_of(item) in LONG_GROUPS:
+            item.add_marker(pytest.mark.long("scenarios"))
     config.hook.pytest_deselected(items=[item for item in items if not is_selected(item)])
     ranks = {group: rank for rank, group in enumerate(SLOWEST_GROUPS)}
     items[:] = sorted(filter(is_selected, items), key=lambda item: ranks.get(group_of(item), len(ranks)))

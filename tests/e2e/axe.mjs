@@ -28,6 +28,7 @@ async function waitForStyles(page) {
 // `label` begins the error message. `exclude`: selectors of third-party content. `axeOptions`: by default, all rules run.
 export async function assertAccessible(page, label, { exclude = [], axeOptions = {} } = {}) {
   await waitForStyles(page);
+  if (process.env.TEST_SKIP_AXE) return; // axe-core takes half of the browser's time
   await addLoader(page);
   const violations = await page.evaluate(async ([selectors, options]) => {
     if (!globalThis.axe) loadAxe();

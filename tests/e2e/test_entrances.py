@@ -27,6 +27,7 @@ def test_newcomers_in_a_school_without_modules(world):
     enter(world, start_with_telegram(world)[0], ["bot", "mini-app"])
 
 
+@pytest.mark.long("scenarios")
 @pytest.mark.modules("billing", "box-office", "guest-list")
 def test_newcomers_in_a_school_that_sells():
     with open_entrances("e2e_entrances") as school:

@@ -88,7 +88,8 @@ def add_box_office(world, admin, giver):
 
 @pytest.mark.timeout(4000)
 @pytest.mark.parametrize("screen", ["phone", pytest.param("desk", marks=pytest.mark.long("browser"))])
-def test_every_page_is_accessible_and_fits_the_screen(world, screen):
+def test_every_page_is_accessible_and_fits_the_screen(world, screen, monkeypatch):
+    monkeypatch.delenv("TEST_SKIP_AXE", raising=False)
     daemons_with_pages = [daemon for daemon in services.daemons() if "INTERNAL_PORT" in services.settings(daemon)]
     world.gateway_url = f"http://127.0.0.1:{free_port()}"
     media = Media(world)  # the pages of a live stream ask an edge for the chat

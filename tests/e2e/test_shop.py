@@ -82,6 +82,7 @@ def shop(world, lessons):
     return shop
 
 
+@pytest.mark.long("scenarios")
 @pytest.mark.usefixtures("shop")
 def test_strangers_sign_up_and_buy_by_email_telegram_and_stepik(world, mail_port):
     shop = "/shop/" + put_on_sale(

@@ -150,6 +150,7 @@ def assert_tasks_took_effect(world):
         )
 
 
+@pytest.mark.long("scenarios")
 def test_team_works_through_a_morning_from_today(world):
     use_midday_time_zone(world)
     world.gateway_url = f"http://127.0.0.1:{free_port()}"

@@ -105,11 +105,12 @@ def walk(school, name, person, *, is_thorough=True, time_zone="Europe/Moscow", t
     return [route for route in routes if not any(matches(route, url) for url in urls)]
 
 
-@pytest.mark.long("module-scenarios")
+@pytest.mark.long("scenarios")
 def test_owner_of_everything_on_a_phone(school):
     assert walk(school, "owner", school.sign_in("student"), is_thorough=False) == []
 
 
+@pytest.mark.long("scenarios")
 def test_staff_pages_link_the_name_of_a_contact(school):
     student = school.student
     crawler = ContactLinkCrawler(school.seller, student["id"], [STUDENT_SURNAME, student["email"]])

@@ -206,7 +206,7 @@ def test_a_link_in_another_course_offers_its_video(school, case, seconds):
     assert_link_offers_video(school, case, seconds)
 
 
-@pytest.mark.parametrize("seconds", [30, GOAL])
+@pytest.mark.parametrize("seconds", [pytest.param(30, marks=pytest.mark.long("scenarios")), GOAL])
 def test_a_link_in_another_course_offers_its_video_during_a_large_sweep(world, seconds):
     """Its students would stay in the course, so it has a system of its own."""
     set_up_courses(world, students=1)

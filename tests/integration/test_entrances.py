@@ -175,7 +175,13 @@ def enter(school, entrance, method, kind):
         eventually(30, "the ticket is in that account", lambda: person.open(person.ticket_page) or person.status == 200)
 
 
-@pytest.mark.parametrize("entrance", ENTRANCES)
+@pytest.mark.parametrize(
+    "entrance",
+    [
+        one if one in (lesson_link, mini_app) else pytest.param(one, marks=pytest.mark.long("scenarios"))
+        for one in ENTRANCES
+    ],
+)
 def test_everybody_ends_with_one_account_on_the_wanted_page(school, entrance):
     cases = [(method, kind) for method in ENTRANCES[entrance] for kind in METHODS[method]]
     with concurrent.futures.ThreadPoolExecutor(len(cases)) as pool:  # people mostly wait for emails and the bot

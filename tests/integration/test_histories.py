@@ -39,6 +39,8 @@ HISTORIES = {  # name: (the course with the single subscription, the actions)
         remove_video A2
         """,
     ),
+}
+LONG_HISTORIES = {
     "providers": (
         "A",
         """
@@ -72,8 +74,6 @@ HISTORIES = {  # name: (the course with the single subscription, the actions)
         decide bob C1 close
         """,
     ),
-}
-LONG_HISTORIES = {
     "review": (
         "A",
         """

@@ -4,6 +4,7 @@ Only rewards, monitor and webhook-sender build anything from the core's events. 
 rows that people have made in them, and read students and lessons from the core's views."""
 import uuid
 
+import pytest
 from support import slices
 from support.media import Media
 from support.small_school import SmallSchool, add_order, add_webhook
@@ -27,6 +28,7 @@ def enable_all(world):
         world.wait_ready(name)
 
 
+@pytest.mark.long("scenarios")
 def test_modules_catch_up_without_old_notifications_or_false_alarms():
     with World("modules_catch_up", modules=[]) as world:
         school, api, sql = SmallSchool(world), world.gateway, world.sql

@@ -1,6 +1,7 @@
 """The views, functions and triggers of services/*/sql, in a database with all modules."""
 import concurrent.futures
 
+import pytest
 from support import slices
 from support.world import ROOT, eventually, services
 
@@ -28,6 +29,7 @@ def test_the_list_of_signatures_is_current(world, request):
     assert found == SIGNATURES.read_text().splitlines(), hint
 
 
+@pytest.mark.long("scenarios")
 def test_all_definitions_are_applied_again_while_videos_are_granted(world):
     world.start_all()
     for daemon in set(services.daemons()) - set(world.processes) - {"stage"}:  # stage needs a media server

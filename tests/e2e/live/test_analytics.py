@@ -355,7 +355,6 @@ def check_merge_and_deletion(school, show, boris, vera):
     assert world.gateway("GET", f"/v1/streams/{show['show_id']}/analytics")["comments"] == []
 
 
-@pytest.mark.long("module-scenarios")
 def test_minutes_sales_and_ratings_reach_the_authors_analytics(school, show, people):
     world, (anna, boris, vera, absent) = school.world, people
     stream_half_an_hour(school, show, people)

@@ -115,7 +115,6 @@ def test_only_one_ffmpeg_runs_for_a_show(school, author):
         assert not command_line.read_bytes(), "a take was claimed while the ffmpeg of the take before still ran"
 
 
-@pytest.mark.long("module-scenarios")
 def test_author_streams_from_the_browser(school):
     world = school.world
     show = add_live_show(school)

@@ -204,7 +204,6 @@ def test_chat_by_the_api(school, show):
     assert chat["messages"][-1] == response[1] and chat["reactions"]["laugh"] == 2, chat
 
 
-@pytest.mark.long("module-scenarios")
 def test_chat_in_the_studio_the_mini_app_and_without_javascript(school, show):
     in_app, plain = add_viewer(school, show, "Олег", "Сидоров"), add_viewer(school, show, "Мария", "Ким")
     school.browse(

@@ -2,8 +2,6 @@
 and a message to those who attended and did not buy. It takes at most ten pages, and nothing is typed twice."""
 import contextlib
 
-import pytest
-
 from support import box_office, channels
 from support.browser_callbacks import serve_callbacks
 from support.media import Encoder
@@ -13,7 +11,6 @@ from support.world import eventually
 WEBINAR, PRODUCT = "Первая программа за час", "Python за месяц"
 
 
-@pytest.mark.long("module-scenarios")
 def test_launch_takes_at_most_ten_pages(school, publisher):
     world = school.world
     chat, _ = channels.connect_channel(school, title="Новости школы", username="launch_news")

@@ -1,13 +1,10 @@
 """A student goes from the dashboard to the PDF and to LinkedIn, on the site and in the Mini App; the bot's menu
 leads there; an anonymous visitor checks the page and the signed file. The library has the page only for users
 with a certificate."""
-import pytest
-
 from support.phone import OFFSET, Phone, link_account
 from support.world import BOT_TOKEN, COURSE, eventually
 
 
-@pytest.mark.long("module-scenarios")
 def test_holder_finds_and_shares_the_certificate(school):
     world = school.world
     world.sql(

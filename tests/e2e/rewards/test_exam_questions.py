@@ -43,7 +43,6 @@ def exam_id(school):
     return school.world.gateway("POST", "/v1/exams", {"course_id": COURSE, "title": "Пробный"})["exam_id"]
 
 
-@pytest.mark.long("module-scenarios")
 def test_author_collects_questions_and_reviews_the_results(school, exam_id):
     world = school.world
     email = "examiner@example.org"

@@ -78,7 +78,6 @@ def earlier_check_ins(school, show, codes):
     assert upload_scans(world, yard, scan(codes["twice"])) == ["duplicate"]
 
 
-@pytest.mark.long("module-scenarios")
 def test_two_phones_scan_online_and_offline(school, show, codes):
     world = school.world
 

@@ -226,7 +226,6 @@ def test_free_seats_are_offered_and_no_shows_are_counted(school):
     assert "под номером" not in late.get("/purchases")
 
 
-@pytest.mark.long("module-scenarios")
 def test_waitlist_and_attendees_in_the_browser(school, sold_show):
     last = school.world.gateway("GET", f"/v1/shows/{sold_show['show_id']}/attendees")["attendees"][-1]
     check_in(school.world, sold_show, last["ticket_id"])

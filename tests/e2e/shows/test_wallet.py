@@ -11,8 +11,6 @@ import urllib.parse
 import urllib.request
 import zoneinfo
 
-import pytest
-
 from support.box_office import add_person, add_show, add_telegram, buy, in_hours, move_start_to_next_hour, update_show
 from support.traces import find_traces
 from support.world import BOT_TOKEN, eventually
@@ -161,7 +159,6 @@ def calendar_versions(school, anna, night, ticket_id):
     return [version.decode() for version in versions], url.split("/")[2]
 
 
-@pytest.mark.long("module-scenarios")
 def test_tickets_reach_the_wallet_the_calendar_and_telegram(school):
     world, anna, friend = school.world, add_person(school), add_person(school, "Олег", "Друг", "uk")
     annas_phone, friends_phone = add_telegram(school, anna), add_telegram(school, friend)
