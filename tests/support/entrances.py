@@ -9,7 +9,7 @@ from aiosmtpd.controller import Controller
 
 from support import box_office
 from support.free_courses import enable_sign_in
-from support.person import MAX_WAIT_SECONDS, Person
+from support.person import Person
 from support.school import School
 from support.world import BOT_TOKEN, COURSE, World, eventually, free_port
 
@@ -88,9 +88,7 @@ class Entrances:
             return next((c.target for c in person.controls if "/$" in c.target), None)
 
         self.world.control(
-            "POST",
-            "/telegram/pay",
-            {"user": person.phone.id, "invoice": eventually(MAX_WAIT_SECONDS, "an invoice", invoice)},
+            "POST", "/telegram/pay", {"user": person.phone.id, "invoice": eventually(30, "an invoice", invoice)}
         )
 
     def accounts_of(self, person):
@@ -109,11 +107,7 @@ class Entrances:
         return {lesson for lesson, in self.world.sql(query, account)}
 
     def await_videos(self, account, *lessons):
-        eventually(
-            MAX_WAIT_SECONDS,
-            f"{account} has exactly the videos {lessons}",
-            lambda: self.videos_of(account) == set(lessons),
-        )
+        eventually(30, f"{account} has exactly the videos {lessons}", lambda: self.videos_of(account) == set(lessons))
 
 
 @contextlib.contextmanager

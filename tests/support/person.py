@@ -16,8 +16,6 @@ from visitor import Visitor
 
 PASSWORD = "seven herons cross the river"
 MAX_TAPS = 30
-# Emails are matched one at a time, the newest first, so the first of twenty newcomers waits long on a busy machine.
-MAX_WAIT_SECONDS = 120
 # The buttons that a person looks for, best first. Those of the sign-in method come between the two lists.
 CONFIRMATIONS = ("Yes, this is me", "Merge accounts", "Return to Telegram", "Continue on Stepik", "Accept ", "▶️ Watch")
 METHOD_BUTTONS = {
@@ -149,7 +147,7 @@ class Person:
         def replies():  # notifications arrive at any time
             return [m for m in self.phone.messages() if m not in before and not m["text"].startswith(("🔔", "🎉", "🎬"))]
 
-        self.message = eventually(MAX_WAIT_SECONDS, f"the bot answers after {self.trail}", replies)[-1]
+        self.message = eventually(30, f"the bot answers after {self.trail}", replies)[-1]
         buttons = [Control(label, value, kind=kind) for label, kind, value in Phone.buttons(self.message)]
         self._show("chat", "", self.message["text"], buttons)
 
@@ -207,9 +205,7 @@ class Person:
         self.open(f"/login/telegram/callback?{urlsplit(widget).query}&{urlencode(fields)}")
 
     def _mailed_code(self):
-        return eventually(
-            MAX_WAIT_SECONDS, f"a code for {self.email} after {self.trail}", lambda: self.codes.pop(self.email, None)
-        )
+        return eventually(30, f"a code for {self.email} after {self.trail}", lambda: self.codes.pop(self.email, None))
 
     def step(self):
         """Does what the screen asks for. Returns False if it asks for nothing."""
@@ -244,11 +240,7 @@ class Person:
         elif control := self.find(*CONFIRMATIONS, *METHOD_BUTTONS[self.method], *self._next_steps()):
             self.press(control)
         elif "I will notify you when a video unlocks" in self.text:  # The link may precede the first grant.
-            eventually(
-                MAX_WAIT_SECONDS,
-                f"the bot has a video after {self.trail}",
-                lambda: self.say("/start") or self.find("Watch"),
-            )
+            eventually(30, f"the bot has a video after {self.trail}", lambda: self.say("/start") or self.find("Watch"))
         else:
             return False
         return True
@@ -257,14 +249,18 @@ class Person:
         return ("Sign in with Stepik", *NEXT_STEPS) if self.place == "chat" else NEXT_STEPS
 
     def go_until(self, has_arrived):
-        deadline, last_tap = time.monotonic() + MAX_WAIT_SECONDS, len(self.trail) + MAX_TAPS
+        began, last_tap = time.monotonic(), len(self.trail) + MAX_TAPS
+        max_seconds = 30
         while not has_arrived(self):
             if len(self.trail) < last_tap and self.step():
                 continue
-            if self.place == "chat" or self.status != 200 or len(self.trail) >= last_tap or time.monotonic() > deadline:
+            if "Checking your progress on Stepik" in self.text:
+                max_seconds = 120  # Emails are matched one at a time, newest first, and twenty people come at once.
+            is_late = time.monotonic() - began > max_seconds
+            if self.place == "chat" or self.status != 200 or len(self.trail) >= last_tap or is_late:
                 labels = [c.label for c in self.controls][:12]
                 raise Failed(f"a dead end at {self.place} {self.url}: {self.text[:400]} {labels}, after {self.trail}")
-            wait(0.5)  # pages update themselves while a check or a grant is pending
+            wait(0.2)  # pages update themselves while a check or a grant is pending
             self.reload()
 
     def reload(self):
