@@ -1,5 +1,5 @@
-"""Every {secret_…} route of every daemon declares in docs/reference/security.md what ends its links. Each declared
-ending is performed here: the link works before it, and is refused immediately after it."""
+"""Every {secret_…} route of every daemon declares here what ends its links before they expire. Each declared ending is
+performed: the link works before it, and is refused immediately after it."""
 import http.client
 import re
 import secrets
@@ -11,11 +11,19 @@ from support.site_crawler import mini_app_token
 from support.tickets import create_transfer_link, return_ticket
 from support.world import COURSE, ROOT, Visitor, cookie_of, eventually
 
-SECTION = (ROOT / "docs/reference/security.md").read_text().split("## Secret links")[1].split("\n## ")[0]
+# "sign-out" is signing out everywhere, and "leaving" is leaving the course's staff.
 DECLARED = {
-    prefix: endings.split(", ")
-    for prefixes, endings in re.findall(r"^\| (`.*?) \| (.*?) \|", SECTION, re.M)
-    for prefix in re.findall("`(.*?)`", prefixes)
+    "/accept-ticket/": ["sign-out", "erasure", "replacement", "refund"],
+    "/ticket-calendar/": ["sign-out", "erasure", "replacement"],
+    "/T/": ["transfer", "refund"],  # a ticket must stay valid on paper
+    "/t/": ["transfer", "refund"],
+    "/entrance/": ["sign-out", "leaving"],  # of anybody who has seen the scanner's link
+    "/invite/": ["sign-out", "leaving"],  # an invitation for one address ends only when it is withdrawn
+    "/team-invitations/": ["sign-out"],
+    "/play/": ["sign-out", "erasure"],
+    "/app/play/": ["sign-out", "erasure"],
+    "/app/posters/": ["erasure"],  # shows a poster while its lesson is unlocked
+    "/billing/webhooks/": ["nothing"],  # grants nothing: billing only reads the payment from its provider
 }
 ROUTES = {
     route

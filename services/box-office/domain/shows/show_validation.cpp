@@ -19,7 +19,7 @@ namespace {
 
 using texts::msg;
 
-constexpr int max_notified_changes = 20; // docs/reference/storage.md
+constexpr int max_notified_changes = 20; // tests/lint/storage-bounds.tsv
 
 } // namespace
 

@@ -16,7 +16,7 @@ namespace {
 
 using texts::msg;
 
-constexpr int max_ticket_types_ever = 50; // docs/reference/storage.md
+constexpr int max_ticket_types_ever = 50; // tests/lint/storage-bounds.tsv
 
 std::string ticket_type_field_name(std::size_t index, const std::string& member)
 {

@@ -15,7 +15,7 @@
 namespace coursegate::box_office {
 namespace {
 
-constexpr std::int64_t max_seasons_per_course = 20; // docs/reference/storage.md
+constexpr std::int64_t max_seasons_per_course = 20; // tests/lint/storage-bounds.tsv
 
 constexpr db::statement select_seasons{"tickets.select_seasons", R"(
     select ticket_type_id as season_id, course_id, title, season as term, season_scope as covers, currency, amount, is_enabled,

@@ -22,7 +22,7 @@
 namespace coursegate::box_office {
 namespace {
 
-constexpr std::int64_t max_shows_per_course = 1000; // docs/reference/storage.md
+constexpr std::int64_t max_shows_per_course = 1000; // tests/lint/storage-bounds.tsv
 
 // Serializes saves within a course, so a form that is submitted twice finds the show of the first submission.
 constexpr db::statement lock_shows_of_course{"tickets.lock_shows_of_course",

@@ -15,7 +15,7 @@ namespace coursegate::web_gateway {
 // A body up to this size is a form or a list, and a larger one is a file.
 inline constexpr std::size_t max_form_bytes = 128 << 10;
 
-// In bytes. docs/reference/shared-limits.md adds them up for the container of 512 MB.
+// In bytes. docs/reference/limits.md adds them up for the container of 512 MB.
 struct body_budget_limits
 {
     struct share
