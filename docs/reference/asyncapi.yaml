@@ -91,7 +91,6 @@ channels:
       A user made a change in a daemon that does not own the audit log. web-gateway records it there exactly once.
     x-published-by: [billing, box-office, fulfilment, guest-list, publisher, rewards, stage, telegram-bot, webhook-sender]
     x-read-by:
-      - {service: web-gateway, queue: web-gateway.event-log}
       - {service: web-gateway, queue: web-gateway.audit}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
@@ -147,7 +146,6 @@ channels:
     x-published-by: [billing]
     x-read-by:
       - {service: telegram-bot, queue: telegram-bot.stars}
-      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -166,7 +164,6 @@ channels:
     x-published-by: [billing]
     x-read-by:
       - {service: telegram-bot, queue: telegram-bot.stars}
-      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -185,7 +182,6 @@ channels:
     x-published-by: [billing]
     x-read-by:
       - {service: telegram-bot, queue: telegram-bot.stars}
-      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -203,7 +199,6 @@ channels:
       A user whose account has no name entered one in a form. web-gateway saves it to the account.
     x-published-by: [billing]
     x-read-by:
-      - {service: web-gateway, queue: web-gateway.event-log}
       - {service: web-gateway, queue: web-gateway.email-matches}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
@@ -407,7 +402,6 @@ channels:
     x-published-by: [publisher]
     x-read-by:
       - {service: telegram-bot, queue: telegram-bot.posts}
-      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -481,7 +475,6 @@ channels:
     x-published-by: [rewards]
     x-read-by:
       - {service: telegram-bot, queue: telegram-bot.gifts}
-      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -500,7 +493,6 @@ channels:
     x-published-by: [rewards]
     x-read-by:
       - {service: stepik-sync, queue: stepik-sync.questions}
-      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -658,7 +650,6 @@ channels:
     x-published-by: [stepik-sync]
     x-read-by:
       - {service: stepik-sync, queue: stepik-sync.work}
-      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -677,7 +668,6 @@ channels:
     x-published-by: [stepik-sync]
     x-read-by:
       - {service: stepik-sync, queue: stepik-sync.work}
-      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -714,7 +704,6 @@ channels:
     x-published-by: [telegram-bot]
     x-read-by:
       - {service: billing, queue: billing.stars}
-      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -733,7 +722,6 @@ channels:
     x-published-by: [telegram-bot]
     x-read-by:
       - {service: billing, queue: billing.stars}
-      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:
@@ -1047,7 +1035,6 @@ channels:
     x-published-by: [web-gateway]
     x-read-by:
       - {service: billing, queue: billing.listings}
-      - {service: web-gateway, queue: web-gateway.event-log}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
     subscribe:

@@ -1,4 +1,11 @@
-// A row of the audit log as a sentence. web-framework.md lists what is taken from the rows of any daemon.
+// A row of the audit log as a sentence. It begins with the action's label from `audit_labels` of slice.json. For the
+// rows of any daemon, it goes on with what is found under these names:
+//
+// - lesson/<id>, module/<id>, order/<n>, ticket/<n> or task/<n> in the target: the title or the number.
+// - title, name, code, host, file: the object's name. An earlier row with the same target may supply the title.
+// - user_id: the person, if that is a contact of the reader.
+// - amount (a decimal string) with currency, until, is_enabled: the sum, the last day, "now on" or "now off".
+// - common fields that differ in a `.change` action: "Changed: Title, Price".
 #pragma once
 
 #include "storage/operations/audit_search.hpp"
