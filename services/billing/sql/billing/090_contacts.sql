@@ -1,4 +1,4 @@
--- What billing adds to web-gateway's contacts (docs/reference/extension-points.md).
+-- What billing adds to web-gateway's contacts (docs/reference/extending.md).
 
 -- Students stay with a transferred course. Those who have only bought goods, such as tickets, from its former seller do not.
 create or replace function is_contact_after_transfer(person uuid, course bigint) returns boolean

@@ -1,4 +1,4 @@
--- Orders, payments, products and pages in the staff's search (docs/reference/extension-points.md).
+-- Orders, payments, products and pages in the staff's search (docs/reference/extending.md).
 
 create or replace view seller_course_lists as select seller_id, array_agg(course_id) as courses from v_seller_courses group by seller_id;
 

@@ -1,4 +1,4 @@
-// The products that billing keeps for other daemons' listings (docs/reference/extension-points.md).
+// The products that billing keeps for other daemons' listings (docs/reference/extending.md).
 //
 // The shop has one card for each show. When a listing goes off sale, its unpaid orders end and late payments are
 // refunded. Stars cannot buy in-person events. For a listing without a price, such as a tip, the buyer chooses the

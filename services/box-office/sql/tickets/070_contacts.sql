@@ -1,4 +1,4 @@
--- What box-office adds to web-gateway's contacts (docs/reference/extension-points.md).
+-- What box-office adds to web-gateway's contacts (docs/reference/extending.md).
 
 -- Billing lists the buyers, so this adds the recipients of transfers, and guests who have watched. A check-in does not
 -- make a guest a contact, because staff can enter one themselves.

@@ -1,4 +1,4 @@
--- Events, tickets and pages in the staff's search (docs/reference/extension-points.md).
+-- Events, tickets and pages in the staff's search (docs/reference/extending.md).
 
 create or replace view v_search_results as
     select 'event'::text as kind, guarding_courses(show_id, course_id) as courses, false as for_authors,

@@ -1,4 +1,4 @@
--- What fulfilment adds to web-gateway's contacts (docs/reference/extension-points.md).
+-- What fulfilment adds to web-gateway's contacts (docs/reference/extending.md).
 
 -- Billing lists the buyers. Sending homework accepts a package that was a gift.
 -- `offset 0` makes the planner look up each gift's tasks instead of joining all tasks (decision 109).

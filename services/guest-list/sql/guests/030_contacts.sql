@@ -1,4 +1,4 @@
--- What guest-list adds to web-gateway's contacts (docs/reference/extension-points.md).
+-- What guest-list adds to web-gateway's contacts (docs/reference/extending.md).
 
 -- An invitation has a user_id only once it is accepted, or if the inviter knew the person before.
 create or replace view v_contacts as

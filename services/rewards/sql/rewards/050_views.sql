@@ -1,4 +1,4 @@
--- What other slices read. billing sells certificates and exam attempts as goods (extension-points.md has the
+-- What other slices read. billing sells certificates and exam attempts as goods (extending.md has the
 -- columns).
 
 -- Attempts are sold for exams that a template requires. Titles are in the language of that template.

@@ -1,4 +1,4 @@
--- What rewards adds to web-gateway's contacts (docs/reference/extension-points.md).
+-- What rewards adds to web-gateway's contacts (docs/reference/extending.md).
 
 -- A gift is visible to those who may spend the Stars of its bot.
 create or replace view v_contact_activity as

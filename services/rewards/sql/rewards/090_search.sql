@@ -1,4 +1,4 @@
--- Certificates, exam results and pages in the staff's search (docs/reference/extension-points.md).
+-- Certificates, exam results and pages in the staff's search (docs/reference/extending.md).
 
 create or replace view searchable_certificates as
     select c.certificate_id, c.version, c.code, c.name_search_key, d.courses, coalesce(i.document ->> 'title', d.title) as title,

@@ -49,7 +49,7 @@ language sql stable as $$
     where i.show_id = of_show and o.paid_at is not null
 $$;
 
--- docs/reference/extension-points.md has the columns of these four views.
+-- docs/reference/extending.md has the columns of these four views.
 create or replace view v_goods as select item_id, course_id, title, '/live/' || show_id as path from tip_items;
 
 create or replace view v_goods_terms as

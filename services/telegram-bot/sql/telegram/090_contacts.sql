@@ -1,4 +1,4 @@
--- What the bot adds to web-gateway's contacts (docs/reference/extension-points.md).
+-- What the bot adds to web-gateway's contacts (docs/reference/extending.md).
 
 create or replace view v_contacts as
     select m.user_id, c.course_id from channel_members m join channels c using (channel_id)

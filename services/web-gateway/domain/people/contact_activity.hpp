@@ -12,7 +12,7 @@
 
 namespace coursegate::web_gateway {
 
-// A row of accounts.v_contact_activity; docs/reference/extension-points.md explains the columns.
+// A row of accounts.v_contact_activity; docs/reference/extending.md explains the columns.
 struct activity_row
 {
     std::string kind;

@@ -66,7 +66,7 @@ async function signIn() {
   return session.start;
 }
 
-// ---- Scripts of other daemons' pages (docs/reference/web-framework.md) ----
+// ---- Scripts of other daemons' pages (docs/reference/extending.md) ----
 
 window.miniApp = { request, show: navigate, refresh: live.refresh, setFullscreen, syncButtons, token: () => token };
 

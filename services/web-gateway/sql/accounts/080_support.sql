@@ -16,7 +16,7 @@ create or replace view v_question_messages as
     join question_messages f on f.question_id = m.question_id and f.ordinal = 1
     left join users u on u.id = case when m.is_answer then m.written_by else q.user_id end;
 
--- The lines of Today (docs/reference/extension-points.md).
+-- The lines of Today (docs/reference/extending.md).
 create or replace view v_own_today as
     select 'questions' as kind, array_remove(array[course_id], null) as courses, waiting_since as since,
            '/admin/questions' as path, null::text as currency, null::bigint as amount,

@@ -1,4 +1,4 @@
--- Courses and lessons in the staff's search (docs/reference/extension-points.md).
+-- Courses and lessons in the staff's search (docs/reference/extending.md).
 
 create or replace view v_search_results as
     select 'course' as kind, array[course_id] as courses, false as for_authors,

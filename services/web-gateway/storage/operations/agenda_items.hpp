@@ -1,4 +1,4 @@
-// accounts.v_today: what waits for staff in all slices, and what has happened there (extension-points.md).
+// accounts.v_today: what waits for staff in all slices, and what has happened there (extending.md).
 #pragma once
 
 #include "coursegate/base/clock.hpp"

@@ -1,4 +1,4 @@
-// The statements of the staff's search. extension-points.md describes the matching and the extension points.
+// The statements of the staff's search. extending.md describes the matching and the extension points.
 #pragma once
 
 #include "storage/student_scope.hpp"
