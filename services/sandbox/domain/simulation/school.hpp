@@ -1,4 +1,4 @@
-// Courses, people and pictures that replace the recorded sample course. See docs/reference/sandbox.md.
+// Courses, people and pictures that replace the recorded sample course. school_file.hpp has the format.
 #pragma once
 
 #include "domain/boomstream/sample_videos.hpp"

@@ -1,4 +1,8 @@
-// play.boomstream.com
+// play.boomstream.com. It plays the sample lessons of videos/. The demo and the tests reach it at localhost, which is
+// another site than their 127.0.0.1.
+//
+// Each new device spends an activation: a new X-Device, or else a new browser and address. With the setting
+// `player_cookie`, it is each visit without the cookie, and `required` also keeps such a visit locked.
 #pragma once
 
 #include "domain/simulation/world.hpp"

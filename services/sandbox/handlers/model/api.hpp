@@ -1,4 +1,6 @@
 // A language model below /model/v1: OpenAI's Chat Completions and Images, and Anthropic's Messages.
+// It accepts any model name, and has no streams and no tools. Without a script it returns a short post with
+// placeholders, or a JPEG. The `text` of a scripted image is its base64.
 #pragma once
 
 #include "coursegate/http/server.hpp"
