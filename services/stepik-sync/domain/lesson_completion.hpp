@@ -11,6 +11,15 @@
 // The score is ignored. A step that is in no row of a successful sweep is reported and not required. Nor is a
 // disabled step required. A lesson whose tasks are all disabled cannot be passed, and does not count as a lesson
 // without tasks; if its video needs a pass, the author is asked to enable a task or change the rule.
+//
+// An unpassed task waits for review if `is_review_started` is true and `is_review_taking_finished` is not; no such
+// result is recorded, so the probe checks it. An accepted review is no submission, so only a sweep or a visit finds it.
+// `max_submissions_count` counts only with `has_submissions_restrictions`, because it is also sent without a limit.
+// These fields are ignored:
+//   `is_review_giving_finished`          recorded tasks are passed without it
+//   `required_section`, exam sessions    their state is told only about the token's owner
+//   the course's dates, `*_source`       we assume that a section's dates include those that it inherits
+//   `is_attempted`, `n_steps_attempted`  they tell neither a review from a wrong answer, nor the number of attempts
 #pragma once
 
 #include "domain/grade_row_change.hpp"

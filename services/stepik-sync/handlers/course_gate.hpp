@@ -1,7 +1,13 @@
 // Keeps one course's trouble away from the others, in front of the budget that they share.
 //
 // A 429 pauses only the refused credentials, on all instances (storage/credential_pauses.hpp). And in each instance, a
-// course leaves one concurrency slot to the other courses, in case its own calls hang.
+// course leaves one concurrency slot to the other courses, in case its own calls hang. Several instances together can
+// still give all slots to one course. Timeouts and failed connections open a course's circuit breaker, but error
+// responses do not.
+//
+// A pause of everybody also halves the rate, which then recovers by a tenth of the setting per minute. If a sweep's
+// page gets no permit within 15 s, or the pause exceeds 5 s, the page waits in the database (`retry_at`), so that it
+// does not block the queue.
 #pragma once
 
 #include "coursegate/async/signal.hpp"

@@ -20,7 +20,12 @@ namespace coursegate::box_office {
 
 inline constexpr std::size_t max_scans_per_batch = 200; // they fit into a body of 64 KB
 
-// All that a device needs to validate codes offline, as JSON; docs/reference/box-office.md has its shape.
+// All that a device needs to validate codes offline, as the JSON of GET /entrance/<secret>/list: `show` (its number),
+// `time_zone`, `entrance`, `opens_at`, `closes_at`, `day_starts` (of the second and later days), `keys` and
+// `ticket_types` by number, the numbers of the `stream_kinds`, which the scanner rejects, `entrances` (titles),
+// `tickets` as [number, issue, name], and today's first `entries` as [number, time, index in entrances]. Times are Unix
+// seconds, and issue 0 is a returned ticket. A device admits an authentic code that is newer than the list. When a show
+// is postponed, the server and the devices discard scans from before the new `opens_at`.
 std::string offline_ticket_list_json(db::transaction& tx, const entrance& entrance);
 
 struct ticket_match

@@ -2,7 +2,11 @@
 // people saw a post.
 //
 // Interval and test are exact and hold under repeated checks ("anytime-valid"): an author who looks daily and stops at
-// the first verdict is still misled in at most 5 % of posts. docs/reference/posts.md describes the method.
+// the first verdict is still misled in at most 5 % of posts.
+//
+// The test divides the outcomes' probability under a beta mixture per variant by their maximum likelihood under one
+// common rate. For equal variants this ratio ever reaches 20 with a probability of at most 5 % (Ville's inequality;
+// Wasserman, Ramdas and Balakrishnan, "Universal inference", 2020). The interval is Robbins's confidence sequence.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,11 @@
 // Sends, edits and deletes posts in channels. storage/channel_posts.hpp has the queue, and describes crashes.
+//
+// A channel gets one call a second and 20 a minute, after the bot's replies. A manually deleted post stays deleted.
+//
+// sendMessage has no idempotency key, and a bot cannot list posts. So after a lost response the bot silently forwards
+// unknown message IDs to the user who added it, looks for the URL of the post's button or for a plain post's text, and
+// deletes the copies. Probing by editing would overwrite the author's own posts. If the search is inconclusive, as with
+// protected content, staff are asked.
 #pragma once
 
 #include "clients/telegram_client.hpp"

@@ -8,6 +8,11 @@
 //
 // Only the list of transactions settles an unknown call. Step 2 reads that list to its end, so a transaction that is
 // found later is newer than the intent, whatever Telegram's clock says.
+//
+// sendGift has no idempotency key and returns no ID, so no gift is sent while the list cannot be read. Telegram does
+// not promise when a payment appears, so for a day a late one still changes `not_completed` to `done`. An unmatched
+// transaction is kept for 30 days and fulfills the next request for that gift and recipient, so restoring a backup pays
+// nothing twice. Gifts are not in billing's ledger, whose entries all belong to orders.
 #pragma once
 
 #include "clients/telegram_client.hpp"
