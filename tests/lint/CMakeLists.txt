@@ -10,7 +10,10 @@ add_lint(docs "" ${CMAKE_SOURCE_DIR}/docs/write --check)
 # The reference of settings comes from all daemons, including the modules.
 add_lint(docs-settings "programs;slow" ${CMAKE_SOURCE_DIR}/docs/write --check ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 add_lint(compose "" ${CMAKE_SOURCE_DIR}/deploy/docker/write-compose --check)
-add_lint(tidy slow ${CMAKE_CURRENT_SOURCE_DIR}/tidy)
+# These need the whole Git history, and plain tests/run must also pass in a shallow clone or a source archive.
+foreach(name tidy javascript python-types)
+  add_lint(${name} slow ${CMAKE_CURRENT_SOURCE_DIR}/${name})
+endforeach()
 
 file(GLOB scripts LIST_DIRECTORIES false RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *)
 foreach(name IN LISTS scripts)
