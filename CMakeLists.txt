@@ -4,7 +4,7 @@ include(libs/compiler.cmake)
 coursegate_check_compiler()
 
 # Options -------------------------------------------------------------------------------------------
-# Without a CMAKE_BUILD_TYPE the build is as quick as it can be: no optimisation and no debug information.
+# Without a CMAKE_BUILD_TYPE the build is for the demo and the tests: quick to compile, and without debug information.
 # Packages and benchmarks use Release. docs/development/decisions/0107-compiler-and-build.md has the reasons.
 option(SANITIZE "Build with AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
 option(SANITIZE_THREADS "Build with ThreadSanitizer" OFF)
@@ -31,25 +31,28 @@ set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.
 
 add_compile_options(-Wall -Wextra -Wpedantic)
 # The optimiser's warnings are guesses that differ between versions, so they must not stop an operator's build.
-# One of them takes each coroutine frame that Asio recycles for a mismatched delete.
-add_compile_options($<IF:$<CONFIG:Release>,$<$<COMPILE_LANGUAGE:CXX>:-Wno-mismatched-new-delete>,-Werror>)
+add_compile_options($<$<NOT:$<CONFIG:Release>>:-Werror>)
 set(cxx_options
   -Wnon-virtual-dtor -Woverloaded-virtual
   -Wno-cpp # libpqxx 6.4 includes <ciso646>, which has a #warning.
   -Wno-dangling-reference # It suspects each function that takes a temporary key and returns a reference.
-  -Wno-subobject-linkage # A unity build includes each source, whose file-local types then seem to be in a header.
-  -ffold-simple-inlines) # std::move and the like do not become functions in an unoptimised build.
+  -Wno-mismatched-new-delete # The optimiser takes each coroutine frame that Asio recycles for one.
+  -Wno-subobject-linkage) # A unity build includes each source, whose file-local types then seem to be in a header.
 add_compile_options("$<$<COMPILE_LANGUAGE:CXX>:${cxx_options}>")
 # A source must agree with its precompiled header on this option, which some libraries add on some Debian releases.
 add_compile_options(-pthread)
 add_link_options(-fuse-ld=mold -Wl,--as-needed)
 
+if(NOT CMAKE_BUILD_TYPE)
+  add_compile_options(-Og) # It compiles as fast as -O0, because it emits a quarter of the functions.
+  add_compile_definitions(_GLIBCXX_ASSERTIONS) # Any optimisation would turn them off.
+  if(memory_mb GREATER 7000)
+    add_compile_options(--param=ggc-min-heapsize=1500000) # The compiler collects no garbage below 1.5 GB.
+  endif()
+endif()
+
 if(SANITIZE)
-  add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer)
-  # These checks of pointers would add half to the build's time. AddressSanitizer stops at an access through a null or
-  # stray pointer by itself, and nothing here casts bytes to wider types.
-  add_compile_options(-fno-sanitize=null,alignment,pointer-overflow,object-size,vptr)
-  add_compile_options(--param=ggc-min-heapsize=1500000) # CI has the memory, and the compiler saves a tenth of its time.
+  add_compile_options(-g1 -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer)
   add_compile_options(--param=asan-use-after-return=0) # it multiplies the memory of every thread
   # Some tests preload a library, which a shared runtime of AddressSanitizer refuses.
   add_link_options(-fsanitize=address,undefined -static-libasan -static-libubsan)
