@@ -73,7 +73,7 @@ endfunction()
 function(coursegate_use_precompiled target header)
   if(PRECOMPILE)
     target_precompile_headers(${target} REUSE_FROM precompiled_${header})
-    target_link_libraries(${target} PRIVATE precompiled_${header} optimised_templates)
+    target_link_libraries(${target} PRIVATE precompiled_${header})
   endif()
 endfunction()
 

@@ -16,14 +16,3 @@ if(BUILD_TESTING)
   precompile(tests CATCH_CONFIG_FAST_COMPILE) # an exception in an assertion ends its test case
   target_link_libraries(precompiled_tests PRIVATE coursegate_catch2)
 endif()
-
-add_library(optimised_templates INTERFACE)
-if(SANITIZE)
-  add_library(optimised_templates_object OBJECT optimised_templates.cpp)
-  target_include_directories(optimised_templates_object PRIVATE ${include_folders})
-  target_compile_definitions(optimised_templates_object PRIVATE FMT_SHARED)
-  target_compile_options(optimised_templates_object PRIVATE -O1 -w -fkeep-inline-functions -ffunction-sections -fdata-sections)
-  add_dependencies(optimised_templates optimised_templates_object)
-  # The object refers to all our libraries, so the linker must drop the functions that a program does not use.
-  target_link_options(optimised_templates INTERFACE $<TARGET_OBJECTS:optimised_templates_object> -Wl,--gc-sections)
-endif()
