@@ -44,8 +44,6 @@ SLOWEST_GROUPS = (
     "integration/demo",
     "integration/telegram_bot",
 )
-# CI has no time for these groups, so their tests belong to the long part scenarios.
-LONG_GROUPS = ("e2e/live", "e2e/posts", "e2e/renewals", "e2e/rewards", "e2e/shows")
 SUITE_MODULES = {
     "e2e/live": ("stage", "publisher", "guest-list", "rewards"),
     "e2e/posts": ("publisher", "fulfilment", "guest-list", "rewards", "stage"),
@@ -138,8 +136,6 @@ def pytest_collection_modifyitems(config, items):
             check_long_part(long.args[0], item.nodeid)
             if not item.get_closest_marker("timeout"):
                 item.add_marker(pytest.mark.timeout(LONG_TIMEOUT_SECONDS))
-        elif group_of(item) in LONG_GROUPS:
-            item.add_marker(pytest.mark.long("scenarios"))
     config.hook.pytest_deselected(items=[item for item in items if not is_selected(item)])
     ranks = {group: rank for rank, group in enumerate(SLOWEST_GROUPS)}
     items[:] = sorted(filter(is_selected, items), key=lambda item: ranks.get(group_of(item), len(ranks)))
