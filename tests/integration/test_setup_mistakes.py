@@ -33,8 +33,7 @@ def test_doctor_names_only_unknown_settings(world, tmp_path):
     settings = tmp_path / "coursegate.env"
     documented = re.findall(r"^\| `(\w+)` \|", (ROOT / "docs/reference/settings.md").read_text("utf-8"), re.M)
     assert "SMTP_URL" in documented
-    others = "SMPT_URL=x\nADMIN_PORT_STEPIK_SYNC_2=1\nCANARY_SECONDS=9\nDEVICES_PER_TICKET=2\nMAX_BROWSER_STREAMS=2\n"
+    others = "SMPT_URL=x\nADMIN_PORT_STEPIK_SYNC_2=1\nCANARY_SECONDS=9\nDEVICES_PER_TICKET=2\n"
     settings.write_text("".join(f"{name}=\n" for name in set(documented)) + others)
     report = world.ctl("doctor", check=False, env={"COURSEGATE_SETTINGS": str(settings)}).stdout
-    assert re.findall(r"warning: unknown setting (\w+)", report) == ["SMPT_URL"]
-    assert re.findall(r"warning: removed settings.*: (.*)", report) == ["DEVICES_PER_TICKET, MAX_BROWSER_STREAMS"]
+    assert re.findall(r"warning: unknown setting (\w+)", report) == ["DEVICES_PER_TICKET", "SMPT_URL"]

@@ -106,7 +106,6 @@ int run_container_setup(runtime::environment&, const std::vector<std::string>& a
         throw usage_error("expected the supervisor's directory");
     export_container_settings(); // main() skips this without TOKEN_SECRET, and the defaults would be missing
     const auto all = environment_settings();
-    warn_of_removed_settings(all);
     enable_configured_modules(all);
     auto services = enabled_daemon_names();
     if (const auto errors = container_setting_errors(all, services); !errors.empty())

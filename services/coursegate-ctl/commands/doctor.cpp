@@ -118,8 +118,6 @@ std::string restart_command(const std::vector<std::string>& instances)
 void check_settings(diagnostics& checks)
 {
     enable_configured_modules(checks.all);
-    if (auto warning = removed_settings_warning(checks.all); !warning.empty())
-        checks.note(std::move(warning));
     auto all = read_settings_file();
     if (all.empty())
         return checks.skip("they come from the environment, and each daemon checks its own");

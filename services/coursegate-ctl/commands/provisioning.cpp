@@ -221,7 +221,7 @@ std::map<std::string, std::vector<std::string>> settings_by_daemon()
 bool is_known_setting(const std::string& name)
 {
     const auto is = [&](const std::string& setting) { return name == setting || name == setting + "_FILE"; };
-    if (is_removed_setting(name) || std::ranges::any_of(operators_settings, is))
+    if (std::ranges::any_of(operators_settings, is))
         return true;
     for (const auto& daemon : scalable_daemons) // further instances keep their ports after scaling down
         if (name.starts_with("ADMIN_PORT_" + daemon_setting_suffix(daemon) + "_"))
@@ -256,12 +256,6 @@ void require_valid_settings(const setting_values& all)
 {
     if (const auto errors = validate_settings(all); !errors.empty())
         throw std::runtime_error(fmt::format("nothing was changed:\n{}", fmt::join(errors, "\n")));
-}
-
-void warn_of_removed_settings(const setting_values& all)
-{
-    if (const auto warning = removed_settings_warning(all); !warning.empty())
-        fmt::print(stderr, "{}\n", warning);
 }
 
 void apply_installation_settings(setting_values& all)

@@ -18,15 +18,13 @@ void enable_configured_modules(const setting_values& all);
 std::vector<std::string> enabled_daemon_names();                      // the core and the enabled modules
 std::vector<std::string> all_daemon_names();                          // disabled modules, too
 std::map<std::string, std::vector<std::string>> settings_by_daemon(); // by daemon, from its --help
-// Whether coursegate-ctl or any daemon, even a disabled one, reads this setting, or once did.
+// Whether coursegate-ctl or any daemon, even a disabled one, reads this setting.
 bool is_known_setting(const std::string& name);
 
 // The daemons' validation errors for these settings, without duplicates. `all` must include what
 // generate_missing_settings() adds.
 std::vector<std::string> validate_settings(const setting_values& all);
 void require_valid_settings(const setting_values& all); // throws runtime_error with these errors
-
-void warn_of_removed_settings(const setting_values& all); // on stderr
 
 // The text of targets.json: every instance of the enabled daemons, and the site.
 std::string prometheus_targets(const setting_values& all);

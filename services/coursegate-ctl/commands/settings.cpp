@@ -75,7 +75,6 @@ int run_settings(runtime::environment&, const std::vector<std::string>& argv)
     const arguments args{argv, {}, {"--compose", "--kubernetes"}};
     if (!args.positional().empty())
         throw usage_error("takes no arguments except --compose or --kubernetes");
-    warn_of_removed_settings(environment_settings()); // with those of the file
     if (args.has("--kubernetes"))
         fmt::print("{}", render_missing_kubernetes_env());
     else if (args.has("--compose"))

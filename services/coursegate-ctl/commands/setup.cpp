@@ -307,7 +307,6 @@ int run_setup(runtime::environment&, const std::vector<std::string>& argv)
     http::set_default_proxies(runtime::read_outbound_proxies(env));
     env.throw_if_errors();
     apply_overrides(all, overrides);
-    warn_of_removed_settings(all);
     all["MODULES"] = with_required_modules(args.value("--modules", all["MODULES"]));
     if (all["APP_URL"].empty())
         all["APP_URL"] = "http://127.0.0.1:8080";

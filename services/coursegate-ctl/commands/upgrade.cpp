@@ -172,7 +172,6 @@ int run_upgrade(runtime::environment& env, const std::vector<std::string>& argv)
     auto all = read_settings_file();
     const bool has_file = !all.empty(); // in containers the settings come from the environment
     enable_configured_modules(has_file ? all : environment_settings());
-    warn_of_removed_settings(environment_settings()); // with those of the file
     require_own_sessions(owner);
     const auto plan = [&] {
         db::session session{owner}; // closed at once, because the server may allow few connections

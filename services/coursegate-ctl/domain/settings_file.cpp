@@ -169,22 +169,6 @@ std::string render_settings_file(const setting_values& values, const std::vector
     return out;
 }
 
-bool is_removed_setting(std::string_view name)
-{
-    return is_form_of(name, {"ACCESS_TARGET_SECONDS", "AUDIT_LOG_MAX_MB_PER_DAY",
-                                "BOOMSTREAM_AUDIT_MAX_REPAIRS", "BOOMSTREAM_MAX_CONCURRENT_MIGRATIONS",
-                                "DEVICES_PER_TICKET", "MAX_BROWSER_STREAMS", "TELEGRAM_BOT_USERNAME"});
-}
-
-std::string removed_settings_warning(const setting_values& all)
-{
-    std::string names;
-    for (const auto& [name, value] : all)
-        if (is_removed_setting(name) && !value.empty())
-            names += (names.empty() ? "" : ", ") + name;
-    return names.empty() ? names : "warning: removed settings are ignored, and you can delete them: " + names;
-}
-
 std::string update_settings_text(std::string_view text, setting_values changes)
 {
     std::string out;

@@ -31,11 +31,6 @@ setting_values parse_settings(std::string_view text);
 // ones. Throws invalid_argument for a value of several lines.
 std::string render_settings_file(const setting_values& values, const std::vector<setting_group>& more = {});
 
-// Whether only earlier versions read this setting. It stays in the file, because a rollback needs it.
-bool is_removed_setting(std::string_view name);
-// One warning for all removed settings that have a value. Empty if there is none.
-std::string removed_settings_warning(const setting_values& all);
-
 // The file with changed values, each in its old place or else at the end. An empty value removes its line.
 std::string update_settings_text(std::string_view text, setting_values changes);
 

@@ -36,14 +36,6 @@ TEST_CASE("a settings file has the school's own settings before the generated on
     CHECK_THAT(text, Catch::EndsWith(".\nAMQP_URL_BILLING=a\n"));
 }
 
-TEST_CASE("all removed settings share one warning, and only those with a value count")
-{
-    CHECK(removed_settings_warning({{"MAX_BROWSER_STREAMS", ""}, {"MAX_CONNECTIONS", "100"}}).empty());
-    CHECK_THAT(
-        removed_settings_warning({{"MAX_BROWSER_STREAMS", "2"}, {"ACCESS_TARGET_SECONDS_MONITOR", "9"}}),
-        Catch::EndsWith(": ACCESS_TARGET_SECONDS_MONITOR, MAX_BROWSER_STREAMS"));
-}
-
 TEST_CASE("a value is updated in place, and the rest of the file is unchanged")
 {
     CHECK(update_settings_text("# key\nSECRET_KEY=a\n#PORT=\nOLD=1\nHOST=::",
