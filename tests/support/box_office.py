@@ -83,6 +83,12 @@ def add_show(school, ticket_types=(("Партер", "500", None),), hours=72, **
     return show
 
 
+def terms_fields(world, product):
+    """The order form's hidden fields with the current terms, for a test that posts it without opening its page."""
+    select = "select billing.terms_version(%s), unlock_mode from billing.product_unlock_mode(%s)"
+    return dict(zip(("terms_version", "unlock_mode"), world.sql(select, product, product)[0]))
+
+
 def order(person, show, kind=0, quantity=1, tracking_tag=None):
     """Orders the ticket type with the index `kind`. Returns the order's id; a free order is paid at once."""
     product = show["ticket_types"][kind]["ticket_type_id"]

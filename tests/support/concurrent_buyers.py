@@ -25,7 +25,7 @@ class ConcurrentBuyers:
 
     def __init__(self, world, count, **settings):
         """`settings` go to every daemon."""
-        self.world = world
+        self.world, self.terms = world, {}
         world.start("sandbox")
         world.gateway_url = world.gateway_url or f"http://127.0.0.1:{free_port()}"
         self.port = int(world.gateway_url.rsplit(":", 1)[1])
@@ -67,11 +67,14 @@ class ConcurrentBuyers:
                 **changes,
             },
         )
+        self.terms[product] = box_office.terms_fields(self.world, product)
         return product
 
     def add_show(self, capacity):
         """A show with one ticket type for 500 roubles. Returns the product's id."""
-        return box_office.add_show(self, capacity=capacity)["ticket_types"][0]["ticket_type_id"]
+        product = box_office.add_show(self, capacity=capacity)["ticket_types"][0]["ticket_type_id"]
+        self.terms[product] = box_office.terms_fields(self.world, product)
+        return product
 
     async def _request(self, port, buyer, path, fields=None):
         body = urllib.parse.urlencode(fields or {})
@@ -110,6 +113,7 @@ class ConcurrentBuyers:
                 "payment_method": f"yookassa RUB {50000 * quantity}",
                 "quantity": quantity,
                 "email": f"buyer.{buyer}@example.org",
+                **self.terms[product],
             },
         )
 

@@ -68,7 +68,8 @@ class PurchaseScenario:
     def order(self, buyer, product):
         """The same form is sent until it is answered: that is one order."""
         page = retry_until_response(lambda: buyer.get(f"/shop/{product}"))
-        fields = {name: re.search(rf'name="{name}" value="([^"]+)"', page)[1] for name in ("csrf", "nonce")}
+        hidden = "csrf", "nonce", "terms_version", "unlock_mode"
+        fields = {name: re.search(rf'name="{name}" value="([^"]+)"', page)[1] for name in hidden}
         payment_method, price = re.search(
             rf'name="payment_method" value="({self.rng.choice(self.providers)} [A-Z]+ (\d+))"', page
         ).groups()

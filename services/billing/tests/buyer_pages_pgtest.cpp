@@ -47,13 +47,21 @@ public:
         const auto from = page.find("value=\"", field) + 7;
         return page.substr(from, page.find('"', from) - from);
     }
+    // Posts the order form with the terms that `page` shows.
+    testkit::fake_gateway::test_response post_order(
+        const std::string& page, testkit::fake_gateway::fields form)
+    {
+        for (const auto* name : {"terms_version", "unlock_mode"})
+            form.emplace_back(name, form_field_value(page, name));
+        return gateway.post(anna, "/shop/" + base::to_string(product) + "/order", form);
+    }
     // Submits the "Buy" form; returns the redirect target.
     std::string submit_checkout(const std::string& page, const std::string& code = "")
     {
-        const auto response = gateway.post(anna, "/shop/" + base::to_string(product) + "/order",
-            {{"nonce", form_field_value(page, "nonce")},
-                {"payment_method", form_field_value(page, "payment_method")}, {"email", "anna@example.org"},
-                {"code", code}, {"unlock_mode", form_field_value(page, "unlock_mode")}});
+        const auto response =
+            post_order(page, {{"nonce", form_field_value(page, "nonce")},
+                                 {"payment_method", form_field_value(page, "payment_method")},
+                                 {"email", "anna@example.org"}, {"code", code}});
         CHECK(response.status == 303);
         return response.headers.get("Location").value_or("");
     }
@@ -71,9 +79,8 @@ public:
         const auto field = [&](const std::string& name) {
             return std::pair(name, form_field_value(page, name));
         };
-        return gateway.post(anna, "/shop/" + base::to_string(product) + "/order",
-            {field("nonce"), field("payment_method"), field("email"), field("code"), field("terms_version"),
-                field("renewal_terms"), {"renews", "on"}});
+        return post_order(page, {field("nonce"), field("payment_method"), field("email"), field("code"),
+                                    field("renewal_terms"), {"renews", "on"}});
     }
     // As a browser does it.
     testkit::fake_gateway::test_response follow_redirect(const testkit::fake_gateway::test_response& response)
@@ -199,10 +206,10 @@ TEST_CASE(
     const auto before = shop.get_page(path);
     CHECK(page_contains(before, "All videos unlock immediately."));
     shop.sql("update billing.seller_courses set purchase_required_since = now()");
-    const auto response = shop.gateway.post(shop.anna, path + "/order",
-        {{"nonce", shop.form_field_value(before, "nonce")},
-            {"payment_method", shop.form_field_value(before, "payment_method")},
-            {"email", "anna@example.org"}, {"unlock_mode", shop.form_field_value(before, "unlock_mode")}});
+    const auto response =
+        shop.post_order(before, {{"nonce", shop.form_field_value(before, "nonce")},
+                                    {"payment_method", shop.form_field_value(before, "payment_method")},
+                                    {"email", "anna@example.org"}});
     const std::string sentence = "Videos unlock one by one as lessons are passed on Stepik.";
     CHECK(response.status == 422);
     CHECK(page_contains(response.text, "The seller has changed how videos unlock."));
@@ -244,9 +251,9 @@ TEST_CASE("a promo code shows the discounted price before payment, and an invali
     CHECK(shop.query_value("select total from billing.orders") == "120000");
 
     // Entered and not applied: nobody pays a price that they have not seen.
-    const auto unseen = shop.gateway.post(shop.anna, path + "/order",
-        {{"nonce", "y"}, {"payment_method", "yookassa RUB 150000"}, {"email", "anna@example.org"},
-            {"code", "spring"}});
+    const auto unseen =
+        shop.post_order(shop.get_page(path), {{"nonce", "y"}, {"payment_method", "yookassa RUB 150000"},
+                                                 {"email", "anna@example.org"}, {"code", "spring"}});
     CHECK(unseen.status == 303);
     CHECK(page_contains(shop.follow_redirect(unseen).text, "Buy for 1,200"));
 }
@@ -322,9 +329,8 @@ TEST_CASE("no URL places an order, and a buyer's choice survives sign-in and a s
     CHECK(shop.get_page(next + "&code=WRONG").find("data-may-go-on") == std::string::npos);
     CHECK(shop.query_value("select count(*) from billing.orders") == "0");
 
-    shop.gateway.post(shop.anna, path + "/order",
-        {{"nonce", "x"}, {"payment_method", "crypto_pay USDT 20000000"},
-            {"lesson", shop.form_field_value(page, "lesson")}, {"wants_offers", "on"}});
+    shop.post_order(page, {{"nonce", "x"}, {"payment_method", "crypto_pay USDT 20000000"},
+                              {"lesson", shop.form_field_value(page, "lesson")}, {"wants_offers", "on"}});
     const auto location = shop.submit_checkout(shop.get_page(path)); // in a tab that knows no lesson
     shop.fake_api.simulate_payment(shop.last_provider_payment_id());
     shop.poll_payments();
@@ -578,9 +584,9 @@ TEST_CASE("a payment method is not offered outside its limits or when it is disa
         CHECK(reduced.find(method) == reduced.npos);
     shop.sql("update billing.provider_accounts set is_enabled = provider = 'yookassa'");
     CHECK(page_contains(shop.get_page(path + "?code=ALMOST"), "below the minimum for every payment method"));
-    const auto forged = shop.gateway.post(shop.anna, path + "/order",
-        {{"nonce", "x"}, {"payment_method", "yookassa RUB 50"}, {"email", "anna@example.org"},
-            {"code", "ALMOST"}});
+    const auto forged =
+        shop.post_order(shop.get_page(path), {{"nonce", "x"}, {"payment_method", "yookassa RUB 50"},
+                                                 {"email", "anna@example.org"}, {"code", "ALMOST"}});
     CHECK(forged.status >= 400);
     CHECK(shop.query_value("select count(*) from billing.payments") == "0");
 }
@@ -672,6 +678,20 @@ TEST_CASE("a checkout asks again if any term has changed since it was shown", "[
     CHECK(order_by_api({{"renews", true}, {"term", "month"}}).status == 201);
     const auto order = shop.subscribe(shop.get_page(path)).headers.get("Location").value();
     CHECK(order.starts_with("/purchases/"));
+}
+
+TEST_CASE("a form that names no terms orders nothing, and the buyer is asked to review them", "[buyer]")
+{
+    storefront_fixture shop;
+    const auto path = "/shop/" + base::to_string(shop.product);
+    const auto page = shop.get_page(path);
+    testkit::fake_gateway::fields form;
+    for (const auto* name : {"nonce", "payment_method", "email", GENERATE("terms_version", "unlock_mode")})
+        form.emplace_back(name, shop.form_field_value(page, name));
+    const auto review = shop.gateway.post(shop.anna, path + "/order", form).text;
+    CHECK(page_contains(review, "The seller has changed"));
+    CHECK(shop.query_value("select count(*) from billing.orders") == "0");
+    CHECK(shop.submit_checkout(review).starts_with("/purchases/"));
 }
 
 TEST_CASE("later receipts follow the account, unless the buyer entered another address", "[buyer]")

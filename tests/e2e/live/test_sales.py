@@ -19,7 +19,7 @@ def assert_refused(text, action, *args, **fields):
     assert text in expect_rejection(action, *args, **fields), (args, fields)
 
 
-def post_order(person, product, payment_method, **fields):
+def post_order(world, person, product, payment_method, **fields):
     """Posts billing's order form directly, with any fields. Returns the order's id, or None if there is none."""
     csrf = re.search(r'name="csrf" value="([^"]+)"', person.get("/profile"))[1]
     page = person.get(
@@ -29,6 +29,7 @@ def post_order(person, product, payment_method, **fields):
             "nonce": str(uuid.uuid4()),
             "payment_method": payment_method,
             "email": person.email,
+            **box_office.terms_fields(world, product),
             **fields,
         },
     )
@@ -84,6 +85,7 @@ class LiveSale:
     def send_tip(self, person, provider, amount, currency="RUB", **fields):
         """Sends the tip form, and orders with the provider's button. Returns the order's id."""
         return post_order(
+            self.world,
             person,
             self.item,
             re.search(
@@ -148,7 +150,7 @@ def test_offer_card_follows_the_sellers_own_product(sale, anna):
     )
     for product in (foreign, sale.item):
         assert world.gateway("PATCH", sale.api, {"product_id": product}, expect=(400,))["field"] == "product_id"
-    assert post_order(box_office.add_person(sale.school), foreign, " RUB 0", **{"from": sale.source})
+    assert post_order(sale.world, box_office.add_person(sale.school), foreign, " RUB 0", **{"from": sale.source})
     world.sql("update billing.products set state = 'withdrawn' where product_id = %s", foreign)
     assert_refused(" 403 ", anna.get, f"/admin/events/{sale.id}/live/sales")
 
@@ -341,7 +343,7 @@ def refund_and_check_totals(sale, anna, boris, by_card):
     late = sale.send_tip(anna, "yookassa", "10", comment="Поздно")
     payment = box_office.payment_of(sale.school, late)
     sale.set_tips_enabled(False)
-    assert "/tips" not in anna.get(sale.page) and not post_order(anna, sale.item, "yookassa RUB 500")
+    assert "/tips" not in anna.get(sale.page) and not post_order(sale.world, anna, sale.item, "yookassa RUB 500")
     world.control("POST", f"/payments/{payment}/pay", {})
     eventually(
         120,

@@ -61,12 +61,8 @@ def buy_after_sign_in(school, path, product):
         html.unescape(re.search(r'href="([^"]+)">(?:Not now|Не сейчас)<', page)[1])
     )  # the prompt to add a permanent sign-in method
     form = re.search(f'action="/shop/{product}/order".*?</form>', page, re.S)[0]
-    fields = {
-        name: html.unescape(value)
-        for name, value in re.findall(r'name="(csrf|nonce|terms_version|from|payment_method)" value="([^"]*)"', form)[
-            ::-1
-        ]
-    }
+    inputs = re.findall(r'name="(csrf|nonce|terms_version|unlock_mode|from|payment_method)" value="([^"]*)"', form)
+    fields = {name: html.unescape(value) for name, value in inputs[::-1]}
     order_id = re.search(
         r"/purchases/([0-9a-f-]{36})", buyer.get(f"/shop/{product}/order", {**fields, "email": email})
     )[1]

@@ -32,6 +32,7 @@ class Group:
     def order(self, person, product, payment_method="yookassa RUB 50000", **more):
         """Sends the form even where the page shows none, as a page that was opened before the seats sold out does."""
         csrf = re.search(r'name="csrf" value="([^"]+)"', person.get("/purchases"))[1]
+        more |= box_office.terms_fields(self.world, product)
         page = person.get(
             f"/shop/{product}/order",
             {"csrf": csrf, "nonce": str(uuid.uuid4()), "payment_method": payment_method, "email": person.email, **more},

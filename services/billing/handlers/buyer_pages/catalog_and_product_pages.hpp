@@ -50,9 +50,9 @@ struct checkout_fields
     std::string amount{};       // as entered; only a product with a custom amount reads it
     std::string currency{};     // of `amount`: "RUB"
     bool is_box_only = false;
-    std::optional<std::string> full_name{};     // nothing: the form did not ask for it
-    std::optional<checkout_plan> plan{};        // nothing: the buyer has not chosen
-    std::optional<std::string> terms_version{}; // with renewal_terms: what the form showed, as in order_input
+    std::optional<std::string> full_name{}; // nothing: the form did not ask for it
+    std::optional<checkout_plan> plan{};    // nothing: the buyer has not chosen
+    std::string terms_version{};            // with renewal_terms: what the form showed, as in order_input
     std::vector<std::string> renewal_terms{};
 };
 // Reads ?code=, ?plan=, ?payment_method=, ?lesson=, ?quantity=, ?from=, ?amount= and ?currency=. Throws

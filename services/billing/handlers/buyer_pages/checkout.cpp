@@ -149,7 +149,7 @@ checkout_fields read_checkout_form(site::form& form)
     checkout.amount = form.text_or("amount", "");
     checkout.currency = form.text_or("currency", "");
     checkout.plan = base::find_enum<checkout_plan>(form.text_or("plan", ""));
-    checkout.terms_version = form.text_if_sent("terms_version");
+    checkout.terms_version = form.text_or("terms_version", "");
     std::istringstream terms_list(form.text_or("renewal_terms", ""));
     for (std::string terms_key; std::getline(terms_list, terms_key, ',');)
         checkout.renewal_terms.push_back(terms_key);
@@ -193,8 +193,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
     // Absent if the buyer has clicked "Apply" for a promo code, and not "Buy".
     const auto option = form.text_if_sent("payment_method");
     const auto nonce = option ? form.text("nonce") : form.text_or("nonce", "");
-    // The unlock mode that the page showed; absent if the previous release rendered the page.
-    const auto expected_unlock_mode = form.text_if_sent("unlock_mode");
+    const auto shown_unlock_mode = form.text_or("unlock_mode", "");
     auto checkout = read_checkout_form(form);
     form.reject_unread_fields();
     if (!option) // redirect, so that the back button and a reload show the discount again
@@ -226,9 +225,8 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
             placed = place_order(tx, params);
             if (placed.refusal)
                 return;
-            if (expected_unlock_mode &&
-                *expected_unlock_mode !=
-                    base::name_of(placed.order.unlock_mode)) // the exception rolls the order back
+            // The exception rolls the order back.
+            if (shown_unlock_mode != base::name_of(placed.order.unlock_mode))
                 throw validation_error("unlock_mode",
                     texts::msg(
                         "The seller has changed how videos unlock. Review the new terms before you buy."));

@@ -153,9 +153,7 @@ async::task<response> handle_buy_button(bot_context& ctx, const update_context& 
     const bool renews = update.update.data.ends_with("_renews");
     if (renews)
         call.body.update({{"renews", true}, {"term", "month"}});
-    if (const std::string version(args.string_at(3));
-        !version.empty() && version != "renews") // older buttons have none
-        call.body["terms_version"] = version;
+    call.body["terms_version"] = args.string_at(3);
     call.actor_id = update.account->user_id;
     call.key = update.idempotency_key();
     const auto api_response = co_await ctx.gateway.call(std::move(call));
