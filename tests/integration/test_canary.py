@@ -37,9 +37,6 @@ def test_the_canary_passes_and_names_a_broken_provider(world):
     assert world.sql("select count(*) from monitor.canary_runs where closed_at is not null")[0][
         0
     ], "no video opened and closed again"
-    assert "does not recognize the canary" not in world.log(
-        "monitor"
-    ), "web-gateway does not let monitor speak for the canary"
     events = world.sql(
         "select event->>'type' from accounts.v_event_log where event->>'type' ~ '^(grant_|lesson_passed)'"
     )

@@ -161,11 +161,6 @@ async::task<canary::outcome> canary::check_site(const canary_run& run)
     out.component = "web-gateway";
     if (!response.has_value())
         out.detail = response.error().detail;
-    else if (run.lesson_id && response->status == 403) {
-        // The site works. A compose.yaml of an earlier version gives the setting to monitor alone.
-        log::warning("web-gateway does not recognize the canary student: set CANARY_STUDENT there as well");
-        out.component.clear();
-    }
     else if (response->status != 200)
         out.detail = "returned HTTP status " + std::to_string(response->status);
     else if (run.lesson_id && shows_locked_video(response->body))
