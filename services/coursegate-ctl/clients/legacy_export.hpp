@@ -5,8 +5,6 @@
 // telegram_users, in which a field without a value may be missing and dates are text. In the menu, a lesson is
 // {"title": …, "lesson_id": …, "boom_media": …, "parent": …}, and one with several videos appears several times.
 // Anything else is reported and skipped.
-//
-// Temporary until 2027-12-31: it goes with commands/legacy_import.cpp.
 #pragma once
 
 #include "domain/legacy_access.hpp"

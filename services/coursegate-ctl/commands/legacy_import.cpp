@@ -2,9 +2,6 @@
 //
 // It is idempotent: a user whose email exists only gets missing fields and the end of access; a lesson that has
 // a video keeps it. After an interruption, run it again.
-//
-// Temporary until 2027-12-31: by then the school of the legacy system has migrated. clients/legacy_export.* goes with
-// it.
 #include "commands/command.hpp"
 
 #include "clients/json_api_client.hpp"

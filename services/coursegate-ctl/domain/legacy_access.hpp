@@ -1,6 +1,4 @@
 // How long a student of the legacy system may watch. Days are text, such as "2026-01-02".
-//
-// Temporary until 2027-12-31: it goes with commands/legacy_import.cpp.
 #pragma once
 
 #include <string>

@@ -1,9 +1,6 @@
 // The legacy worker API; its names and shapes can't be changed. Its workers list tasks and report a status. They have
 // no concept of a lease, so this code keeps a lease for them, under their API key. Unknown fields and query parameters
 // are ignored here. web-gateway rewrites every rejection on these routes (legacy_errors.hpp).
-//
-// Temporary until 2027-12-31: by then those workers use /v1. The routes below /api and /health in slice.json,
-// storage/legacy_worker_api_queries.hpp and web-gateway's legacy_errors go with it.
 #include "domain/link_validation.hpp"
 #include "domain/multiline_text.hpp"
 #include "handlers/api/serialization.hpp"
