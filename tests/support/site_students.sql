@@ -17,8 +17,8 @@ create temp table new_progress on commit drop as
                  from learning.v_structure v where course_id = %(course)s) l
    order by s.n, l.ordinal;
 
-insert into accounts.users (id, email, first_name, boom_code_ciphertext, boom_code_hmac, stepik_user_id, telegram_id, telegram_verified_at, locale, created_at)
-  select user_id, 'student.' || n || '@example.org', 'Student ' || n, sha256(n::text::bytea), sha256(n::text::bytea), stepik_user_id,
+insert into accounts.users (id, email, first_name, stepik_user_id, telegram_id, telegram_verified_at, locale, created_at)
+  select user_id, 'student.' || n || '@example.org', 'Student ' || n, stepik_user_id,
          stepik_user_id + 6000000000, now(), 'en', now() - interval '40 days' from new_students;
 insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, expires_at)
   select md5('session' || n)::uuid, sha256(encode(sha256(('token' || n)::bytea), 'hex')::bytea), user_id, 'code', now() + interval '30 days'

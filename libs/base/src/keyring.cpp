@@ -218,11 +218,6 @@ void keyring::set_lookup_key(secret key)
     impl_->lookup = std::move(key);
 }
 
-const secret& keyring::lookup_key() const
-{
-    return impl_->lookup;
-}
-
 std::string keyring::current_key_prefix() const
 {
     return version + impl_->keys.front().id;

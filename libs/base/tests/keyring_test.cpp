@@ -105,8 +105,10 @@ TEST_CASE("a lookup HMAC stays the same as long as its key does, and differs by 
     CHECK(make_keyring(old_key).hmac("boom_code", "123456780") != before);
     auto fresh = make_keyring(generate_key());
     CHECK(fresh.hmac("boom_code", "123456789") != before);
-    fresh.set_lookup_key(make_keyring(old_key).lookup_key());
-    CHECK(fresh.hmac("boom_code", "123456789") == before);
+    auto other = make_keyring(old_key);
+    fresh.set_lookup_key(base::secret{"the slice's key"});
+    other.set_lookup_key(base::secret{"the slice's key"});
+    CHECK(fresh.hmac("boom_code", "123456789") == other.hmac("boom_code", "123456789"));
 }
 
 TEST_CASE("keys are derived as RFC 5869 and RFC 2104 say")

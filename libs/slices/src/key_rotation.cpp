@@ -14,11 +14,10 @@ namespace {
 
 constexpr std::int64_t pages_at_once = 32;
 
-// Returns the stored key. A slice without a row gets the new key $1. A row without a key marks a slice that already has
-// HMACs, and gets $2, the key that made them.
+// Returns the stored key. A slice without one gets $1.
 constexpr db::statement save_lookup_key{"slices.save_lookup_key", R"(
     insert into lookup_key as k (key_ciphertext) values ($1)
-    on conflict (is_singleton) do update set key_ciphertext = coalesce(k.key_ciphertext, $2) returning key_ciphertext)"};
+    on conflict (is_singleton) do update set key_ciphertext = k.key_ciphertext returning key_ciphertext)"};
 
 constexpr db::statement count_pages{"slices.count_pages",
     "select pg_relation_size($1::regclass) / current_setting('block_size')::bigint as pages"};
@@ -84,10 +83,8 @@ async::task<void> load_lookup_key(db::pool& db, const slice& declared, base::key
     const auto table = declared.schemas.front() + ".lookup_key";
     const base::encryption_context owner{table, "key_ciphertext", "t"}; // "t" is the row's key, is_singleton
     const auto fresh = keys.encrypt(owner, base::secret(base::random_bytes(32)));
-    const auto known = keys.encrypt(owner, keys.lookup_key());
     const auto ciphertext = co_await db.transact([&](db::transaction& tx) {
-        return db::get_bytes(
-            tx.exec(save_lookup_key, db::bytea_param(fresh), db::bytea_param(known))[0], "key_ciphertext");
+        return db::get_bytes(tx.exec(save_lookup_key, db::bytea_param(fresh))[0], "key_ciphertext");
     });
     auto key = keys.decrypt(owner, ciphertext);
     if (!key.has_value())

@@ -92,6 +92,8 @@ TEST_CASE("every _ciphertext column is declared in its owner's slice.json")
         for (const auto& r : tx.exec(columns))
             there.insert(db::get<std::string>(r, "box"));
     });
+    // Always null. It can be dropped once no supported rollback leads to 1.0.0, which reads it.
+    there.erase("accounts.users.boom_code_ciphertext");
     CHECK(declared == there);
 }
 
@@ -137,7 +139,7 @@ TEST_CASE("each slice re-encrypts all its columns, and then the old key can be r
     }
 }
 
-TEST_CASE("HMACs stay when SECRET_KEY changes, also those from before they had a key of their own")
+TEST_CASE("HMACs stay when SECRET_KEY changes")
 {
     testkit::database data;
     const auto& slice = slices::find("boomstream-grant");
@@ -158,9 +160,4 @@ TEST_CASE("HMACs stay when SECRET_KEY changes, also those from before they had a
     CHECK(first != make_keyring("o").hmac("code", "123456789"));
     CHECK(hmac("no") == first);
     CHECK_THROWS_AS(hmac("n"), base::bad_configuration); // it has not been re-encrypted yet
-
-    data.owner().transact(
-        [](db::transaction& tx) { tx.exec_script("update access.lookup_key set key_ciphertext = null"); });
-    CHECK(hmac("no") == make_keyring("o").hmac("code", "123456789"));
-    CHECK(hmac("on") == make_keyring("o").hmac("code", "123456789"));
 }

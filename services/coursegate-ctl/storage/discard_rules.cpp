@@ -49,8 +49,6 @@ constexpr discard_rule rules[]{
         "sign-in codes and recovery codes stop working; passwords, sessions and API keys stay"},
     {"accounts.second_factors.secret_ciphertext", "two-factor secrets", lock_second_factors,
         "these people cannot sign in until you reset their second factor"},
-    {"accounts.users.boom_code_ciphertext", "unused access codes",
-        "update users set boom_code_ciphertext = null, boom_code_hmac = null where {lost}"},
     {"accounts.import_rows.code_ciphertext", "sign-in codes in student imports", set_null},
     {"accounts.stepik_connections.access_token_ciphertext", "Stepik tokens", set_empty, reconnect_stepik},
     {"accounts.stepik_connections.refresh_token_ciphertext", "Stepik tokens", set_empty, reconnect_stepik},

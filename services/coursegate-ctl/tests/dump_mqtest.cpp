@@ -57,7 +57,7 @@ TEST_CASE("a dump from an earlier version is restored byte for byte, and migrate
     testkit::database old(/*migrated=*/false);
     db::migrate(old.owner(), earlier_migrations());
     const auto ciphertext = base::to_hex(
-        keys.encrypt({"accounts.users", "boom_code_ciphertext", "x"}, base::secret{"123456789"}));
+        keys.encrypt({"accounts.second_factors", "secret_ciphertext", "x"}, base::secret{"123456789"}));
     old.owner().transact([&](db::transaction& tx) {
         tx.exec_script(R"(
             insert into accounts.users (id, email, first_name, created_at) values
@@ -67,8 +67,8 @@ TEST_CASE("a dump from an earlier version is restored byte for byte, and migrate
               from generate_series(1, 3);
             insert into accounts.audit_log (actor, action, target, request_id) values ('anna', 'x', 'course/5/x', '');
             select nextval('catalog.map_versions'))");
-        tx.exec_script("update accounts.users set boom_code_ciphertext = '\\x" + ciphertext +
-                       "', boom_code_hmac = '\\x00'");
+        tx.exec_script("insert into accounts.second_factors (user_id, secret_ciphertext) select id, '\\x" +
+                       ciphertext + "' from accounts.users");
     });
     const auto dump = dump_to_string(old.owner());
 

@@ -279,10 +279,9 @@ private:
     {
         anna_id = base::new_uuid();
         sql(R"(
-    insert into accounts.users (id, email, first_name, boom_code_ciphertext, boom_code_hmac, stepik_user_id,
+    insert into accounts.users (id, email, first_name, stepik_user_id,
         telegram_id, telegram_verified_at, locale) values (')" +
-            base::to_string(anna_id) + "', 'anna@example.org', 'Anna', 'x', 'x', 900, 700, now(), '" +
-            language + "')");
+            base::to_string(anna_id) + "', 'anna@example.org', 'Anna', 900, 700, now(), '" + language + "')");
         enrol(5);
         pass_lesson(501);
         grant_lesson(501, "confirmed");

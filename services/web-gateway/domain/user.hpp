@@ -24,7 +24,6 @@ struct user
     std::optional<std::int64_t> stepik_user_id{};
     std::optional<std::int64_t> telegram_id{};
     std::optional<std::string> phone{}; // digits, with the country's code
-    std::string role;
     std::string locale;
     bool has_code = false;
     int boom_code_version = 1;

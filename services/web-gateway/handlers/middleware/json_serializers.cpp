@@ -10,8 +10,8 @@ nlohmann::json json_of(const user& account)
 {
     return {{"id", base::to_string(account.id)}, {"email", account.email}, {"first_name", account.first_name},
         {"last_name", account.last_name}, {"stepik_user_id", json_of(account.entered_stepik_id())},
-        {"telegram_id", json_of(account.telegram_id)}, {"phone", json_of(account.phone)},
-        {"role", account.role}, {"locale", account.locale}, {"has_boom_code", account.has_code},
+        {"telegram_id", json_of(account.telegram_id)}, {"phone", json_of(account.phone)}, {"role", "student"},
+        {"locale", account.locale}, {"has_boom_code", account.has_code},
         {"boom_code_version", account.boom_code_version},
         {"created_at", base::to_iso8601(account.created_at)}};
 }

@@ -148,7 +148,7 @@ constexpr db::statement anonymize_user{"accounts.anonymize_user", R"(
       boom_code_version = boom_code_version + 1, initial_code_hmac = null,
       initial_code_expires_at = null, telegram_verified_at = null, stepik_id_scope_course_ids = null, stepik_user_id = null,
       stepik_verified_at = null, buyer_email = null, telegram_id = null, google_sub = null, phone = null, telegram_username = '', google_email = '',
-      role = 'student', email_verified_at = null, email_last_verified_at = null, guest_course_ids = null,
+      email_verified_at = null, email_last_verified_at = null, guest_course_ids = null,
       email_sign_in_disabled_at = null, has_duplicate_email = false, pending_stepik_user_id = null,
       locale = 'ru', time_zone = 'UTC',
       notify_by_telegram = false, notify_by_email = false, quiet_from = null, quiet_to = null, marketing_consent_text = null,

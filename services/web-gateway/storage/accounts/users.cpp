@@ -26,7 +26,7 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(user, (),
-    (id, email, first_name, last_name, stepik_user_id, telegram_id, phone, role, locale, has_code,
+    (id, email, first_name, last_name, stepik_user_id, telegram_id, phone, locale, has_code,
         boom_code_version, created_at, pending_stepik_user_id))
 
 namespace {

@@ -107,7 +107,6 @@ student_record read_student(const pqxx::row& row)
         out.user.phone = db::get_optional<std::string>(row, "phone");
         out.telegram_username = db::get<std::string>(row, "telegram_username");
     }
-    out.user.role = db::get<std::string>(row, "role");
     out.user.locale = db::get<std::string>(row, "locale");
     out.user.has_code = db::get<bool>(row, "has_code");
     out.user.boom_code_version = db::get<int>(row, "boom_code_version");

@@ -19,7 +19,7 @@ namespace coursegate::base {
 struct encryption_context
 {
     std::string_view table;  // "accounts.users"
-    std::string_view column; // "boom_code_ciphertext"
+    std::string_view column; // "secret_ciphertext"
     std::string_view row;    // the row's id as text
 };
 
@@ -47,7 +47,6 @@ public:
     // list. Each slice has a lookup key (coursegate/slices/key_rotation.hpp) and sets it before the keyring is used.
     // The default is the last key of the list.
     void set_lookup_key(secret key);
-    const secret& lookup_key() const;
 
     // The prefix of every ciphertext made with the first key, and of no other.
     std::string current_key_prefix() const;

@@ -1,4 +1,4 @@
-// The error for an exceeded storage or sending quota (docs/reference/storage.md).
+// The error for an exceeded storage or sending quota (docs/reference/limits.md).
 #pragma once
 
 #include "coursegate/site/request_error.hpp"

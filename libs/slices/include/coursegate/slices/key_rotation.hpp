@@ -13,8 +13,7 @@
 namespace coursegate::slices {
 
 // Gives `keys` the slice's own HMAC key, which is encrypted in the slice's table lookup_key. The first daemon of a new
-// slice generates the key. A slice that already has HMACs keeps the last key of SECRET_KEY, under which they were
-// made. `keys` must outlive the task.
+// slice generates the key. `keys` must outlive the task.
 async::task<void> load_lookup_key(db::pool& db, const slice& declared, base::keyring& keys);
 
 // Re-encrypts with the first key what older keys have encrypted, a few table pages per transaction. Locked rows are
