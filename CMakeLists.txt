@@ -129,6 +129,12 @@ add_subdirectory(libs/slices)
 add_subdirectory(libs/faults)
 add_subdirectory(libs/runtime)
 add_subdirectory(libs/site)
+# A release keeps them apart, so that a daemon loads only the system libraries that it uses.
+if(UNITY AND NOT CMAKE_BUILD_TYPE)
+  get_property(libs GLOBAL PROPERTY coursegate_libs)
+  list(REMOVE_ITEM libs coursegate_pdf) # Pango would slow the start of every program.
+  coursegate_compile_together(coursegate_libs ${libs})
+endif()
 if(BUILD_TESTING)
   find_package(yaml-cpp REQUIRED) # the tests read openapi.yaml
   add_subdirectory(libs/testkit)
