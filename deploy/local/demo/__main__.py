@@ -192,22 +192,23 @@ def run(exits_after_first_grants, cleanup):
     check_disk_space()
     build = Build([*CORE_PROGRAMS, "coursegate-ctl"], LOGS / "build.log")
     cleanup.callback(build.stop)
-    with step(f"building the core (first build: about 5 minutes on two cores); log: {build.log}", build.progress):
+    system = System(PROGRAMS, FOLDER, LOGS, modules)
+    with step(f"building the core; log: {build.log}", build.progress):
         install("run")
+        build.wait_for("coursegate-ctl")  # It writes the broker's users and the schemas.
+        cleanup.callback(start_cleanup_guard(lock, system).communicate)  # closes the pipe and waits
+        cleanup.callback(system.stop_daemons)
+        cleanup.callback(CTL.unlink, missing_ok=True)
+        print_line(f"  starting PostgreSQL and RabbitMQ under {system.servers_folder}")
+        system.start_servers()
+        print_line("  creating the database: schemas, logins, queues")
+        system.create_database()
         build.wait()
     if not exits_after_first_grants:
         others = [name for name in services.programs_with(modules) if name not in CORE_PROGRAMS]
         build = Build(others, LOGS / "build-modules.log")
         cleanup.callback(build.stop)
 
-    system = System(PROGRAMS, FOLDER, LOGS, modules)
-    cleanup.callback(start_cleanup_guard(lock, system).communicate)  # closes the pipe and waits
-    cleanup.callback(system.stop_daemons)
-    cleanup.callback(CTL.unlink, missing_ok=True)
-    with step(f"starting PostgreSQL and RabbitMQ under {system.servers_folder}"):
-        system.start_servers()
-    with step("creating the database: schemas, logins, queues"):
-        system.create_database()
     with step(f"starting {', '.join(CORE_PROGRAMS)}", system.describe_pending):
         system.configure_daemons()
         system.start_daemons(CORE_PROGRAMS)
