@@ -32,7 +32,8 @@ RESET_COLUMNS = [
 # Migrations drop these.
 DROPPED_COLUMNS = r"""access\.(code_migrations\..*|group_migrations\..*|grants\.is_migration|media\.waiting_count
     |buyers\.(verify_after|migration_due_at|replaced_buyer_id|needs_migration_from_group|is_selected_for_migration
-    |is_deferred))|accounts\.(calendar_links|merged_grants|moved_lessons)\..*"""
+    |is_deferred)|lesson_decisions\.(carry_over|awaited_videos))
+    |accounts\.(calendar_links|merged_grants|moved_lessons)\..*"""
 SELECT_COLUMNS = """
     select c.oid::regclass::text, string_agg(quote_ident(attname), ', ')
     from pg_class c join pg_attribute on attrelid = c.oid and attnum > 0 and not attisdropped
@@ -101,9 +102,6 @@ def fill(school):
     for role in "student", "administrator":  # One has passed the lesson, and the other has bought it.
         wait_until_unlocked(world, school.people[role], COURSE, in_group)
     add_archived_course_and_its_copy(school)
-    publish_dead_letters(world, f"{QUEUE}.dead", 1, DEAD_LETTERS)
-    eventually(60, "the dead letters are listed", lambda: count_dead_letters(world) == DEAD_LETTERS)
-    assert world.sql("select from access.buyers where uses_alias_email")
     return paths
 
 
@@ -111,14 +109,23 @@ def submit(visitor, path, **fields):
     return visitor.get(path, {"csrf": re.search('"csrf" value="([^"]+)', visitor.get("/profile"))[1], **fields})
 
 
-def watch(visitor, course, lesson):
-    """Presses Watch. Returns the video and the access code with which the player plays it."""
+def player_url(visitor, course, lesson):
+    """Presses Watch."""
     page = submit(visitor, f"/lessons/{lesson}/watch", course=course, part=1)
     frame = urllib.parse.urljoin(visitor.site, html.unescape(re.search(r'<iframe[^>]* src="([^"]+)', page)[1]))
-    player = send(frame, headers={"Cookie": cookie_of(visitor)})[0].getheader("Location")
-    assert 'data-state="plays"' in visitor.get(player), f"lesson {lesson} of course {course} does not play"
+    return send(frame, headers={"Cookie": cookie_of(visitor)})[0].getheader("Location")
+
+
+def video_and_code(player):
     url = urllib.parse.urlsplit(player)
-    return url.path, urllib.parse.parse_qs(url.query)["id_recovery"]
+    return url.path, *urllib.parse.parse_qs(url.query)["id_recovery"]
+
+
+def watch(visitor, course, lesson):
+    """Presses Watch. Returns the video and the access code with which the player plays it."""
+    player = player_url(visitor, course, lesson)
+    assert 'data-state="plays"' in visitor.get(player), f"lesson {lesson} of course {course} does not play"
+    return video_and_code(player)
 
 
 def read_rows(world, tables):
@@ -127,18 +134,30 @@ def read_rows(world, tables):
     )
 
 
-def upgrade(world, daemons):
+def migrate_without_loss(world):
     """Migrates a stopped school, which must keep every value of every row."""
     tables = world.sql(SELECT_COLUMNS, RESET_COLUMNS, DROPPED_COLUMNS)
     rows = read_rows(world, tables)
-    world.bin = None
-    assert "0012_playback_attempts.sql" in world.ctl("upgrade", "--check", "--skip-backup-check").stdout
     world.ctl("upgrade", "--skip-backup-check")
     assert not rows - read_rows(world, tables)
     print(f"the migration has kept {rows.total()} rows of {len({table for table, _ in rows})} tables")
+
+
+def upgrade(world, daemons):
+    world.bin = None
+    assert "0012_playback_attempts.sql" in world.ctl("upgrade", "--check", "--skip-backup-check").stdout
+    migrate_without_loss(world)
     world.keep_queues(world.amqp_url)
     for daemon in daemons:
         world.start(daemon, **world.started[daemon][1])
+
+
+def open_pages(crawler, paths):
+    """Opens these pages and all that they lead to. Returns the URLs that have opened."""
+    for path in "/dashboard", "/admin", *paths:
+        crawler.follow(path)
+    assert len(crawler.opened) > 10 and not crawler.problems
+    return crawler.opened
 
 
 def wait_for_rereading(world):
@@ -161,6 +180,9 @@ def test_a_school_keeps_its_data_and_its_videos():
     with LenientWorld("prerelease", build_earlier_programs(COMMIT, "build", "programs")) as world:
         school = SmallSchool(world)
         paths = fill(school)
+        publish_dead_letters(world, f"{QUEUE}.dead", 1, DEAD_LETTERS)
+        eventually(60, "the dead letters are listed", lambda: count_dead_letters(world) == DEAD_LETTERS)
+        assert world.sql("select from access.buyers where uses_alias_email")
         unlocked = world.sql(SELECT_UNLOCKED)
         sessions = {email: world.visitor(email) for email, *_ in unlocked}
         sessions |= {school.people[role]["email"]: school.sign_in(role) for role in ROLES}
@@ -201,10 +223,7 @@ def test_a_school_keeps_its_data_and_its_videos():
         world.assert_queues_are_consumed()
 
         for role in ROLES:
-            crawler = SiteCrawler(sessions[school.people[role]["email"]])
-            for path in "/dashboard", "/admin", *paths:
-                crawler.follow(path)
-            assert len(crawler.opened) > 10 and not crawler.problems
+            open_pages(SiteCrawler(sessions[school.people[role]["email"]]), paths)
         world.assert_no_errors_logged()
         with World("prerelease-fresh") as fresh:
             assert world.dump_schema() == fresh.dump_schema()

@@ -126,7 +126,7 @@ def test_nothing_is_lost_in_an_upgrade_a_rollback_and_another_upgrade():
     with World("upgrade", older, modules=modules) as world, contextlib.ExitStack() as final_checks:
         school = SmallSchool(world)
         school.add_samples()
-        contract, tables = SqlContract(world), lasting_tables(world)
+        contract, tables = SqlContract.of(world), lasting_tables(world)
         rows = primary_keys(world, tables)
         with Load(school) as load:
             # The load has attached videos, which deletes their lessons' marks "needs no video".
@@ -139,7 +139,7 @@ def test_nothing_is_lost_in_an_upgrade_a_rollback_and_another_upgrade():
             if not PREVIOUS_PACKAGE:
                 assert NEW_MIGRATION in plan and NEW_QUEUE in plan
                 final_checks.enter_context(keeping_newer_data(world, load))
-            assert not (faults := list(contract.faults())), "\n".join(faults)
+            assert not (faults := list(contract.faults(world))), "\n".join(faults)
             load.wait_until_served()
             switch_daemons(world, load)
 
@@ -173,7 +173,7 @@ def test_no_command_or_option_is_removed():
 
 
 def test_the_contract_has_every_statement_and_finds_breaking_migrations(world):
-    contract = SqlContract(world)
+    contract = SqlContract.of(world)
     checked = {statement for found in contract.statements.values() for statement in found}
     constant = re.compile(r'constexpr (?:db::)?statement \w+\{\s*"([^"]+)",\s*(?:R"\((.*?)\)"|"([^"\\]*)"[,}])', re.S)
     sources = [path for path in ROOT.glob("[ls]*/**/*.cpp") if not {"tests", "testkit"} & set(path.parts)]
@@ -194,5 +194,5 @@ def test_the_contract_has_every_statement_and_finds_breaking_migrations(world):
     }
     for change in changes:
         world.sql(change)
-    faults = "\n".join(contract.faults())
+    faults = "\n".join(contract.faults(world))
     assert [change for change, expected in changes.items() if not re.search(expected, faults)] == []

@@ -10,8 +10,8 @@ from support.world import ROOT, World
 
 
 @contextlib.contextmanager
-def world_with_clock(name, daemons):
-    """Yields (World, SimulatedHost). The sandbox and these daemons get the clock when they are started."""
+def database_with_clock(name):
+    """Yields (the owner's URL, SimulatedHost)."""
     folder = ROOT / ".local" / f"{name}-{os.getpid()}"
     folder.mkdir(parents=True, exist_ok=True)
     clock = SimulatedHost(folder)
@@ -23,11 +23,18 @@ def world_with_clock(name, daemons):
     try:
         servers("up", "--in-memory", "--no-broker")
         servers("restart-database", **clock.environment())
-        world = World(name, extra_env={daemon: clock.environment() for daemon in (*daemons, "sandbox")})
-        world.owner_url = re.search(r"OWNER_DATABASE_URL='(.*)'", (folder / "env").read_text())[1]
-        with world:
-            yield world, clock
-            world.assert_no_crashes()
+        yield re.search(r"OWNER_DATABASE_URL='(.*)'", (folder / "env").read_text())[1], clock
     finally:
         servers("down")
         shutil.rmtree(folder, ignore_errors=True)
+
+
+@contextlib.contextmanager
+def world_with_clock(name, daemons):
+    """Yields (World, SimulatedHost). The sandbox and these daemons get the clock when they are started."""
+    with database_with_clock(name) as (owner_url, clock):
+        world = World(name, extra_env={daemon: clock.environment() for daemon in (*daemons, "sandbox")})
+        world.owner_url = owner_url
+        with world:
+            yield world, clock
+            world.assert_no_crashes()

@@ -17,17 +17,21 @@ STUDENT_SURNAME = "Sokolova"  # Nobody else has it.
 ROLES = {"student": None, "author": {"role": "author", "course_id": COURSE}, "administrator": {"role": "admin"}}
 
 
+def daemon_settings(world):
+    """Returns them as School takes them, and starts the media servers that stage needs."""
+    # The pages about passwords need a mail server. No email has to arrive.
+    gateway, stage = {"SMTP_URL": "smtp://127.0.0.1:1", "MAIL_FROM": "school@example.org"}, {}
+    if "stage" in world.modules:
+        media = Media(world)
+        gateway, stage = gateway | media.for_gateway, media.for_stage
+    return {"web_gateway": gateway, "stage": stage, "telegram_bot": {"TELEGRAM_CHAT_MESSAGES_PER_SECOND": "0"}}
+
+
 class SmallSchool(School):
     """`people` has a student with Telegram for each of ROLES. The plain student has finished the course."""
 
     def __init__(self, world):
-        # The pages about passwords need a mail server. No email has to arrive.
-        gateway, stage = {"SMTP_URL": "smtp://127.0.0.1:1", "MAIL_FROM": "school@example.org"}, {}
-        if "stage" in world.modules:
-            media = Media(world)
-            gateway, stage = gateway | media.for_gateway, media.for_stage
-        bot = {"TELEGRAM_CHAT_MESSAGES_PER_SECOND": "0"}
-        super().__init__(world, ["telegram-bot", *world.modules], web_gateway=gateway, stage=stage, telegram_bot=bot)
+        super().__init__(world, ["telegram-bot", *world.modules], **daemon_settings(world))
         world.control("PUT", "/settings", {"telegram_chat_per_second": 0})
         world.attach_videos(self.lessons[:2])
         self.people = {role: self.add_person(grant, role) for role, grant in ROLES.items()}

@@ -352,6 +352,7 @@ class World:
                 GATEWAY_TOKEN=TOKEN,
                 SANDBOX_URL=self.resolve_placeholder("url", "sandbox"),
             )
+        full.update(self.extra_env.get("coursegate-ctl", {}))
         full.update(env or {})
         done = subprocess.run(
             [self.program("coursegate-ctl"), *args], env=full, capture_output=True, text=True, timeout=600
@@ -502,8 +503,11 @@ class World:
 
     def dump_schema(self):
         """The lines that define the database's objects and privileges."""
-        dump = subprocess.check_output(["pg_dump", "--schema-only", self.database_url()], text=True, timeout=600)
-        return re.sub(r"^\\(un)?restrict .*", "", dump, flags=re.M).splitlines()  # these lines have a random key
+        return self.dump("--schema-only").splitlines()
+
+    def dump(self, *options):
+        dump = subprocess.check_output(["pg_dump", *options, self.database_url()], encoding="utf-8", timeout=600)
+        return re.sub(r"^\\(un)?restrict .*", "", dump, flags=re.M)  # these lines have a random key
 
     def database_connections(self):
         """How many connections the daemons hold."""
