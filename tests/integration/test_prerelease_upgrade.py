@@ -139,7 +139,8 @@ def migrate_without_loss(world):
     tables = world.sql(SELECT_COLUMNS, RESET_COLUMNS, DROPPED_COLUMNS)
     rows = read_rows(world, tables)
     world.ctl("upgrade", "--skip-backup-check")
-    assert not rows - read_rows(world, tables)
+    lost = list(rows - read_rows(world, tables))
+    assert not lost
     print(f"the migration has kept {rows.total()} rows of {len({table for table, _ in rows})} tables")
 
 

@@ -169,6 +169,7 @@ def test_a_stored_school_keeps_its_rows_verdicts_sums_and_pages(server, version)
                 for lesson in stored["codes"][email]
             }
 
+        world.sql("update learning.course_health set checked_at = now()")  # as stepik-sync would, or verdicts blame it
         changes = differences(stored["verdicts"], lambda email: read_verdicts(world, email))
         changes += differences(stored["figures"], lambda path: read_figures(world, sessions["administrator"], path))
         assert not changes, "\n".join(changes)

@@ -16,7 +16,7 @@ STATEMENT = re.compile(r"\s*(--.*\n\s*)*\(*(select|insert|update|delete|with|mer
 SELECT_REQUIRED_COLUMNS = """
     select c.oid::regclass::text, array(select attname::text from pg_attribute
       where attrelid = c.oid and attnum > 0 and attnotnull and not atthasdef and attidentity = '')
-    from pg_class c where relkind in ('r', 'p')"""
+    from pg_class c where relkind in ('r', 'p') and relnamespace::regnamespace::text !~ '^(pg_|information_schema)'"""
 SELECT_TYPE_NAMES = "select oid, format_type(oid, null) from pg_type"
 
 # psycopg2 cannot describe a prepared statement.
