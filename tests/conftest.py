@@ -43,6 +43,7 @@ SLOWEST_GROUPS = (
     "e2e/password",
     "integration/demo",
     "integration/telegram_bot",
+    "integration/stored_schools",
 )
 SUITE_MODULES = {
     "e2e/live": ("stage", "publisher", "guest-list", "rewards"),
