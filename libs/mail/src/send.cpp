@@ -121,6 +121,7 @@ result send(const settings& options, const email_message& email)
         set(CURLOPT_USERNAME, server.login.c_str());
         set(CURLOPT_PASSWORD, server.password.expose().c_str());
     }
+    set(CURLOPT_PROXY, ""); // or libcurl would obey ALL_PROXY
     set(CURLOPT_PROTOCOLS_STR, "smtp,smtps");
     const bool is_local = base::has_loopback_host(server.url); // such mail needs no encryption
     set(CURLOPT_USE_SSL, static_cast<long>(is_local ? CURLUSESSL_TRY : CURLUSESSL_ALL));

@@ -6,6 +6,8 @@
 
 #include <catch2/catch.hpp>
 
+#include <cstdlib>
+
 using namespace coursegate;
 using testkit::mail_server;
 
@@ -49,6 +51,18 @@ TEST_CASE("an email is delivered unchanged")
     CHECK(taken.contains("To: <anna@example.org>\n"));
     // The client doubles a dot that begins a line; the server takes it off again.
     CHECK(taken.contains("\n\nFirst line.\n...and a dot.\n"));
+}
+
+TEST_CASE("a proxy in the environment is not used")
+{
+    const mail_server proxy;
+    const mail_server server;
+    ::setenv("all_proxy", ("http" + proxy.url().substr(4)).c_str(), 1);
+    ::setenv("no_proxy", "example.org", 1); // a machine's own list may exempt loopback
+    const auto sent = mail::send(settings_for(server.url()), sample_email());
+    ::unsetenv("all_proxy");
+    CHECK(sent.outcome == mail::outcome::accepted);
+    CHECK(proxy.commands().empty());
 }
 
 TEST_CASE("the server's reply decides whether to retry")
