@@ -82,6 +82,7 @@ struct message
     telegram::text text; // the caption where there is a file
     std::shared_ptr<const telegram::file> file;
     std::optional<telegram::contact> contact;
+    std::string rich_message, checklist; // the Bot API's objects as JSON, instead of `text`
     std::shared_ptr<const telegram::invoice> invoice;
     std::optional<telegram::receipt> receipt;
     std::shared_ptr<const bought_gift> gift;

@@ -144,6 +144,16 @@ const message& messenger::send_user_message(
     return add_message(chat, nullptr, std::move(message));
 }
 
+const message& messenger::send_formatted_message(
+    chat& chat, const account& person, std::string rich_message, std::string checklist)
+{
+    message message;
+    message.from = person.id;
+    message.rich_message = std::move(rich_message);
+    message.checklist = std::move(checklist);
+    return add_message(chat, nullptr, std::move(message));
+}
+
 const message& messenger::share_contact(chat& chat, const account& person)
 {
     message message;

@@ -184,6 +184,8 @@ public:
     chat& ensure_private_chat(const account& person, const bot& bot); // creates the chat if needed
     const message& send_user_message(
         chat& chat, const account& person, std::string text, std::int32_t reply_to = 0);
+    const message& send_formatted_message(
+        chat& chat, const account& person, std::string rich_message, std::string checklist);
     const message& share_contact(chat& chat, const account& person);
     const button_press& press_button(
         chat& chat, const account& person, const message& button_message, const std::string& data);

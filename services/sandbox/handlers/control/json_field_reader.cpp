@@ -139,6 +139,14 @@ std::optional<std::string> fields::one_of(
     throw bad_field(path(name), "must be one of " + listed);
 }
 
+std::string fields::object_as_json(const std::string& name)
+{
+    const auto* const value = get(name);
+    if (value != nullptr && !value->is_object())
+        throw bad_field(path(name), "must be an object");
+    return value != nullptr ? value->dump() : std::string();
+}
+
 void fields::reject_unknown() const
 {
     for (const auto& [name, value] : object_.items())

@@ -45,6 +45,7 @@ public:
     std::vector<std::int64_t> integers(const std::string& name); // empty when left out
     std::vector<std::string> texts(const std::string& name);
     std::vector<fields> objects(const std::string& name);
+    std::string object_as_json(const std::string& name); // empty when left out
 
     std::int64_t required_integer(const std::string& name, std::int64_t min_value, std::int64_t max_value);
     std::string required_text(const std::string& name);

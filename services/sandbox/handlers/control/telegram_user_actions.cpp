@@ -150,6 +150,21 @@ http::response send_as_many_users(world& state, const http::request& request)
     return control_response(json{{"sent", users.size()}}, 201);
 }
 
+http::response send_formatted_as_user(world& state, const http::request& request)
+{
+    fields body(request.body);
+    const auto& user = require_person(state, body);
+    auto& chat = state.messenger.ensure_private_chat(user, require_bot(state, body));
+    const auto rich_message = body.object_as_json("rich_message");
+    const auto checklist = body.object_as_json("checklist");
+    body.reject_unknown();
+    if (rich_message.empty() == checklist.empty())
+        throw bad_field("rich_message", "give either this or checklist");
+    require_not_blocked(chat);
+    const auto& sent = state.messenger.send_formatted_message(chat, user, rich_message, checklist);
+    return control_response(json{{"chat", chat.id}, {"message_id", sent.id}}, 201);
+}
+
 http::response share_contact(world& state, const http::request& request)
 {
     fields body(request.body);
@@ -323,6 +338,7 @@ std::vector<http::route> telegram_routes(world& state)
         {"POST", "telegram/bots", add_bot},
         {"POST", "telegram/users", add_user},
         {"POST", "telegram/send", send_as_user},
+        {"POST", "telegram/send-formatted", send_formatted_as_user},
         {"POST", "telegram/send-many", send_as_many_users},
         {"POST", "telegram/press", simulate_button_press},
         {"GET", "telegram/presses/{press}", show_press},

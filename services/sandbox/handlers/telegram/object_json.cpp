@@ -145,6 +145,10 @@ json telegram_json::message_json(
         out["link_preview_options"] = {{"url", message.preview.url},
             {"prefer_large_media", message.preview.is_large},
             {"show_above_text", message.preview.is_above_text}};
+    if (!message.rich_message.empty())
+        out["rich_message"] = json::parse(message.rich_message);
+    if (!message.checklist.empty())
+        out["checklist"] = json::parse(message.checklist);
     if (message.contact) {
         out["contact"] = {
             {"phone_number", message.contact->phone}, {"first_name", message.contact->first_name}};
