@@ -54,8 +54,8 @@ target_precompile_headers(parsers PRIVATE <fmt/format.h> <boost/system/result.hp
 # telegram-bot has its own domain/ and clients/
 set(bot ${top}/services/telegram-bot)
 find_package(simdjson REQUIRED)
-add_library(telegram_parsers STATIC ${bot}/clients/update_json.cpp ${bot}/domain/callback_data.cpp
-  ${top}/libs/base/src/encoding.cpp ${top}/libs/base/src/error.cpp)
+add_library(telegram_parsers STATIC ${bot}/clients/update_json.cpp ${bot}/clients/rich_message.cpp
+  ${bot}/domain/callback_data.cpp ${top}/libs/base/src/encoding.cpp ${top}/libs/base/src/error.cpp)
 target_compile_options(telegram_parsers PUBLIC -O1 -g1 -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all)
 target_include_directories(telegram_parsers PUBLIC ${bot} ${top}/libs/base/include)
 target_link_libraries(telegram_parsers PUBLIC simdjson::simdjson OpenSSL::Crypto Boost::headers fmt::fmt)

@@ -193,6 +193,21 @@ def test_a_stranger_browses_the_courses(world):
     stranger.wait_for_edit(hello, "📚")
 
 
+def test_formatted_questions_reach_support(world):
+    phone = Phone(world, world.control("POST", "/telegram/users", {"first_name": "Zoe", "language_code": "en"})["user"])
+    paragraph = {"type": "paragraph", "text": ["Where is ", {"type": "bold", "text": "my video"}, "?"]}
+    checklist = {"title": "Please", "tasks": [{"id": 1, "text": "unlock it"}]}
+    phone.press(phone.ask("/help"), "ask_")
+    phone.wait_for_message("Send your question")
+    for content, text in (
+        ({"rich_message": {"blocks": [paragraph]}}, "Where is my video?"),
+        ({"checklist": checklist}, "Please\n☐ unlock it"),
+    ):
+        world.control("POST", "/telegram/send-formatted", {"user": phone.id, **content})
+        stored = "select from accounts.question_messages where text = %s"
+        eventually(60, f"support has {text!r}", lambda: world.sql(stored, text))
+
+
 def learn_in_chat(world):
     """A new student passes the first lesson. Returns their phone, Stepik ID and account, and the next lesson."""
     lessons = [lesson for lesson, steps in world.lessons() if steps > 0]

@@ -1,5 +1,7 @@
 #include "clients/update_json.hpp"
 
+#include "clients/rich_message.hpp"
+
 #include <simdjson.h>
 
 #include <algorithm>
@@ -71,8 +73,9 @@ void read_chat(update& out, const dom::element& chat)
 // a member joined, a message was pinned.
 bool has_non_text_content(const dom::element& element)
 {
-    constexpr std::array<std::string_view, 13> kinds{"contact", "photo", "voice", "video", "video_note",
-        "audio", "document", "sticker", "location", "poll", "dice", "story", "paid_media"};
+    constexpr std::array kinds{"contact", "photo", "live_photo", "animation", "voice", "video", "video_note",
+        "audio", "document", "sticker", "location", "poll", "dice", "game", "story", "paid_media", "widget",
+        "rich_message", "checklist"};
     return std::any_of(
         kinds.begin(), kinds.end(), [&](std::string_view kind) { return has_field(element, kind); });
 }
@@ -117,6 +120,10 @@ void read_message(update& out, const dom::element& element)
         return; // also how a group's anonymous administrators are shown
     out.is_caption = has_field(element, "caption");
     out.text = get_string(element, out.is_caption ? "caption" : "text");
+    if (auto formatted = read_formatted_content(element); !formatted.text.empty()) {
+        out.text = std::move(formatted.text);
+        out.is_caption = formatted.has_attachment;
+    }
     if (out.text.empty() && !has_non_text_content(element))
         return;
     out.kind = update_kind::message;

@@ -36,6 +36,64 @@ TEST_CASE("a message, a pressed button, a blocked bot and a moved group are unde
     CHECK(moved.migrated_to_chat_id == -1005);
 }
 
+namespace {
+
+update message_with(const std::string& content)
+{
+    return parse_update(R"({"update_id":5,"message":{"message_id":7,"from":{"id":5,"first_name":"A"},
+        "chat":{"id":5,"type":"private"},)" +
+                        content + "}}");
+}
+
+} // namespace
+
+TEST_CASE("a formatted message is read as its text, with its links, lists and tables")
+{
+    const auto read = message_with(R"("rich_message":{"blocks":[
+        {"type":"heading","size":1,"text":"Урок\u0000 2"},
+        {"type":"paragraph","text":["Why ",{"type":"bold","text":[{"type":"italic","text":"not"}," "]},
+            {"type":"mathematical_expression","expression":"x^2"},
+            {"type":"custom_emoji","custom_emoji_id":"1","alternative_text":"🤔"}," ",
+            {"type":"url","text":"here","url":"https://example.org/a"}," ",
+            {"type":"url","text":"https://example.org/b","url":"https://example.org/b"}]},
+        {"type":"divider"},
+        {"type":"pre","language":"python","text":"if x:\n    pass"},
+        {"type":"list","items":[{"label":"1.","blocks":[{"type":"paragraph","text":"one"}]},
+            {"label":"2.","has_checkbox":true,"is_checked":true,"blocks":[{"type":"paragraph","text":"two"}]}]},
+        {"type":"table","caption":"Results","cells":[[{},{"text":"b"}],[{"text":"1"},{"text":"2"}]]},
+        {"type":"details","summary":"More","blocks":[
+            {"type":"blockquote","credit":"Ann","blocks":[{"type":"of_a_later_version","text":"quoted"}]}]}]})");
+    CHECK(read.kind == update_kind::message);
+    CHECK(read.text == "Урок 2\nWhy not x^2🤔 here (https://example.org/a) https://example.org/b\n"
+                       "if x:\n    pass\n1. one\n☑ two\n | b\n1 | 2\nResults\nMore\nquoted\nAnn");
+    CHECK_FALSE(read.is_caption);
+
+    CHECK(message_with(
+              R"("checklist":{"title":"Plan","tasks":[{"id":1,"text":"read","completed_by_user":{"id":5}},
+        {"id":2,"text":"ask"}]})")
+              .text == "Plan\n☑ read\n☐ ask");
+}
+
+TEST_CASE("the text around a formatted message's photo counts as a caption")
+{
+    const auto read = message_with(R"("rich_message":{"blocks":[{"type":"collage","blocks":[
+        {"type":"photo","photo":[],"caption":{"text":"My error","credit":"me"}}]}]})");
+    CHECK(read.text == "My error\nme");
+    CHECK(read.is_caption);
+}
+
+TEST_CASE("content without text is a message, and a service message is not")
+{
+    for (const auto* content : {R"("rich_message":{"blocks":[{"type":"photo","photo":[]}]})",
+             R"("rich_message":{"blocks":7})", R"("live_photo":{})", R"("widget":{})"})
+    {
+        CAPTURE(content);
+        CHECK(message_with(content).kind == update_kind::message);
+        CHECK(message_with(content).text.empty());
+    }
+    CHECK(message_with(R"("checklist_tasks_done":{})").kind != update_kind::message);
+}
+
 TEST_CASE("only one's own phone number counts")
 {
     const auto shared = [](const std::string& card) {
