@@ -58,7 +58,9 @@ const popup = () => `<button>Accept</button><script>
   };
 </script>`;
 
+let isBlocked = false;
 const server = createServer((request, response) => {
+  if (isBlocked) return; // the request hangs
   const { pathname } = new URL(request.url, scripts);
   const pages = { '/js/telegram-widget.js': () => widget, [`/embed/${bot}`]: () => embedded, '/auth': popup };
   response.statusCode = pages[pathname] ? 200 : 404;
@@ -82,6 +84,14 @@ await onEachScreen(site, async (page, screen) => {
   await page.screenshot({ path: `${images}/telegram-widget-${screen}.png`, scale: 'css' });
   // Whatever that script may become: it reads nothing of the person's.
   assert.equal(await page.evaluate(() => fetch('/profile/export').then(() => 'read', () => 'refused')), 'refused');
+  const widgetPage = page.url();
+  isBlocked = true;
+  await page.goto(widgetPage, { waitUntil: 'commit' });
+  await page.getByRole('link', { name: 'Try another method' }).waitFor();
+  await page.screenshot({ path: `${images}/telegram-widget-blocked-${screen}.png`, scale: 'css' });
+  isBlocked = false;
+  server.closeAllConnections();
+  await page.goto(widgetPage);
   await agree();
   await page.waitForURL(`${site}/profile/identities`);
   await page.getByText(person.username).waitFor();
