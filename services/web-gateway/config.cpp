@@ -242,6 +242,7 @@ provider_settings read_providers(runtime::environment& env, const std::string& s
     auto telegram = read_provider(env, "TELEGRAM_LOGIN", "Telegram", "https://oauth.telegram.org");
     telegram.scope = "openid profile";
     telegram.secret_in_header = true;
+    telegram.may_omit_nonce = true;
     telegram.destination = http::destination::telegram;
     if (!telegram.client_id.empty())
         out.telegram = telegram;

@@ -82,6 +82,8 @@ id_token_claims parse_claims(const nlohmann::json& object)
     out.email_verified = checked != object.end() && checked->is_boolean() && checked->get<bool>();
     out.given_name = string_or_empty(object, "given_name");
     out.family_name = string_or_empty(object, "family_name");
+    if (out.given_name.empty() && out.family_name.empty())
+        out.given_name = string_or_empty(object, "name");
     out.username = string_or_empty(object, "preferred_username");
     out.telegram_id = telegram_id_of(object);
     return out;

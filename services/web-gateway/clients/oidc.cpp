@@ -134,17 +134,17 @@ async::task<base::result<std::string>> oidc_client::fetch_id_token(
     if (!response.has_value())
         co_return base::fail(oidc_errc::unreachable, response.error().code.message());
     const auto document = nlohmann::json::parse(response->body, nullptr, false);
-    if (response->status >= 400 && response->status < 500) {
-        // Repeat only the standard's error codes: other text may echo what we sent.
-        const auto text = document.is_object() ? string_or_empty(document, "error") : std::string();
-        if (text == "invalid_client" || text == "unauthorized_client")
-            co_return base::fail(
-                std::errc::permission_denied, "the provider rejected the sign-in application: " + text);
-        const bool is_known = text == "invalid_grant" || text == "invalid_request";
+    // Telegram may send an error with the status 200. Repeat only the standard's codes: other text may echo what we
+    // sent.
+    const auto error = document.is_object() ? string_or_empty(document, "error") : std::string();
+    if (error == "invalid_client" || error == "unauthorized_client")
+        co_return base::fail(
+            std::errc::permission_denied, "the provider rejected the sign-in application: " + error);
+    const bool is_known = error == "invalid_grant" || error == "invalid_request";
+    if (is_known || (response->status < 500 && (response->status >= 400 || !error.empty())))
         co_return base::fail(oidc_errc::refused, "the token endpoint returned " +
                                                      std::to_string(response->status) +
-                                                     (is_known ? " " + text : std::string()));
-    }
+                                                     (is_known ? " " + error : std::string()));
     if (response->status != 200)
         co_return base::fail(
             oidc_errc::unreachable, "the token endpoint returned " + std::to_string(response->status));
@@ -182,6 +182,7 @@ async::task<base::result<id_token_claims>> oidc_client::exchange_code(oidc_callb
     expected.issuer = settings_.issuer;
     expected.client_id = settings_.client_id;
     expected.nonce = callback.nonce;
+    expected.may_omit_nonce = settings_.may_omit_nonce;
     auto error = validate_claims(*claims, expected, base::now());
     if (!error.empty())
         co_return base::fail(oidc_errc::wrong_claims, std::move(error));

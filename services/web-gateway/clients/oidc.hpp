@@ -22,6 +22,8 @@ struct oidc_settings
     std::string scope = "openid";
     // How the client sends its secret: client_secret_basic (Telegram), else in the form (Google).
     bool secret_in_header = false;
+    // Telegram's tokens may have no nonce. PKCE and the state still bind the code to the attempt.
+    bool may_omit_nonce = false;
     http::destination destination = http::destination::external;
 };
 

@@ -191,6 +191,8 @@ TEST_CASE("a sign-in method is enabled by its settings, and incomplete settings 
     REQUIRE(providers.telegram);
     CHECK(providers.telegram->issuer == "http://127.0.0.1:9");
     CHECK(providers.telegram->secret_in_header);
+    CHECK(providers.telegram->may_omit_nonce);
+    CHECK_FALSE(providers.google->may_omit_nonce);
     REQUIRE(providers.stepik);
     CHECK(providers.stepik->url == "https://stepik.org");
 

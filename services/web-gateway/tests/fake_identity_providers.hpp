@@ -58,6 +58,7 @@ public:
     int key = 1;       // which provider_signer() signs the tokens
     int keys_read = 0;
     bool is_down = false;
+    bool rejects_client = false;
 
 private:
     static http::server_settings settings()
@@ -99,11 +100,16 @@ private:
     {
         const auto form = http::query::parse(request.body);
         const auto person = people.find(form.get("code").value_or(""));
+        const bool is_telegram = form.get("client_id") == "telegram-client";
+        if (rejects_client)
+            return http::response::json(is_telegram ? 200 : 401, {{"error", "invalid_client"}});
         if (person == people.end() || !is_pkce_verifier(form.get("code_verifier").value_or("")))
-            return http::response::json(400, {{"error", "invalid_grant"}});
+            return http::response::json(is_telegram ? 200 : 400, {{"error", "invalid_grant"}});
         const auto now = std::chrono::duration_cast<std::chrono::seconds>(base::now().time_since_epoch());
-        nlohmann::json claims{{"iss", url}, {"aud", form.get("client_id").value_or("")}, {"nonce", nonce},
-            {"iat", now.count()}, {"exp", now.count() + 600}};
+        nlohmann::json claims{{"iss", url}, {"aud", form.get("client_id").value_or("")}, {"iat", now.count()},
+            {"exp", now.count() + 600}};
+        if (!is_telegram)
+            claims["nonce"] = nonce;
         claims.update(person->second);
         return http::response::json(200, {{"id_token", provider_signer(key).sign_token(claims)}});
     }
@@ -221,6 +227,7 @@ private:
         out.google = google;
         google.client_id = "telegram-client";
         google.secret_in_header = true;
+        google.may_omit_nonce = true;
         out.telegram = google;
         stepik_login_settings stepik;
         stepik.url = stubs.url;

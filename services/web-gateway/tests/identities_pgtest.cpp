@@ -275,9 +275,9 @@ TEST_CASE("a token of another sign-in is rejected, and a new key is read once")
     CHECK(fixture.stubs.keys_read == 2);
 
     auto anonymous = fixture.new_browser();
-    for (const auto& change : {nlohmann::json{{"nonce", "other"}}, nlohmann::json{{"aud", "other"}},
-             nlohmann::json{{"iss", "https://evil.example.org"}}, nlohmann::json{{"exp", 1}},
-             nlohmann::json{{"sub", ""}}})
+    for (const auto& change : {nlohmann::json{{"nonce", "other"}}, nlohmann::json{{"nonce", nullptr}},
+             nlohmann::json{{"aud", "other"}}, nlohmann::json{{"iss", "https://evil.example.org"}},
+             nlohmann::json{{"exp", 1}}, nlohmann::json{{"sub", ""}}})
     {
         fixture.stubs.people["vera"].update(change);
         CHECK(fixture.sign_in("google", anonymous, "vera").status == 502);

@@ -125,6 +125,15 @@ TEST_CASE("a token signed by its provider is accepted with either key type")
     CHECK(keys.verify_token(rsa_signer().sign_token(reported))->audience.size() == 2);
 }
 
+TEST_CASE("a token's whole name stands in for a missing first and last name")
+{
+    const auto keys = make_key_set({ec_signer().jwk()});
+    nlohmann::json claims{{"sub", "1"}, {"name", "Анна Орлова"}};
+    CHECK(keys.verify_token(ec_signer().sign_token(claims))->given_name == "Анна Орлова");
+    claims["family_name"] = "Орлова";
+    CHECK(keys.verify_token(ec_signer().sign_token(claims))->given_name.empty());
+}
+
 TEST_CASE("a token that proves nothing is rejected")
 {
     const auto keys = make_key_set({rsa_signer().jwk(), ec_signer().jwk()});

@@ -73,6 +73,31 @@ TEST_CASE("a Telegram user is identified by ID, not by the token's subject")
     CHECK(fixture.gateway.last_audit().at("/after/signed_in_by") == "telegram");
 }
 
+TEST_CASE("Telegram's token needs no nonce, but that of another attempt is refused")
+{
+    sign_in_fixture fixture;
+    fixture.add_account("anna@example.org", "123456789");
+    fixture.gateway.sql("update accounts.users set telegram_id = 424242, telegram_verified_at = now()");
+    fixture.stubs.people["anna"] = {{"sub", "1"}, {"id", 424242}};
+    fixture.stubs.people["replayed"] = {{"sub", "1"}, {"id", 424242}, {"nonce", "other"}};
+    auto browser = fixture.new_browser();
+    CHECK(fixture.sign_in("telegram", browser, "replayed").status == 502);
+    CHECK_FALSE(browser.is_signed_in());
+    CHECK(fixture.sign_in("telegram", browser, "anna").status == 303);
+    CHECK(browser.is_signed_in());
+}
+
+TEST_CASE("an error that Telegram sends with the status 200 is told as Google's is")
+{
+    sign_in_fixture fixture;
+    fixture.stubs.rejects_client = GENERATE(false, true);
+    const testkit::captured_log log;
+    auto browser = fixture.new_browser();
+    const auto status = fixture.sign_in("telegram", browser, "unknown").status;
+    CHECK(log.has(fixture.stubs.rejects_client ? "invalid_client" : "invalid_grant"));
+    CHECK(status == fixture.sign_in("google", browser, "unknown").status);
+}
+
 TEST_CASE("the widget's signed data becomes a link whose button signs in, once for each consent")
 {
     sign_in_fixture fixture;

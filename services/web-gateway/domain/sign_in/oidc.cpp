@@ -49,7 +49,8 @@ std::string validate_claims(
     if (!claims.issued || *claims.issued > seconds + clock_skew ||
         *claims.issued < seconds - max_token_lifetime)
         return "the id_token issue time is out of range";
-    if (!claims.nonce || !base::equal_in_constant_time(*claims.nonce, expected.nonce))
+    if (claims.nonce ? !base::equal_in_constant_time(*claims.nonce, expected.nonce)
+                     : !expected.may_omit_nonce)
         return "the id_token nonce does not match";
     if (claims.subject.empty() || claims.subject.size() > 255)
         return "the id_token has no valid subject";

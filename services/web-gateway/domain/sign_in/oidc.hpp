@@ -35,7 +35,7 @@ struct id_token_claims
     // Claims about the person
     std::string email;
     bool email_verified = false;
-    std::string given_name;
+    std::string given_name; // `name`, if the token does not split it
     std::string family_name;
     std::string username;                      // preferred_username
     std::optional<std::int64_t> telegram_id{}; // `id`, which only Telegram gives
@@ -46,6 +46,7 @@ struct id_token_expectations
     std::string issuer;
     std::string client_id;
     std::string nonce;
+    bool may_omit_nonce = false; // A nonce that is there must still match.
 };
 
 // Checks the claims of a token whose signature is good. Returns why the token is not valid for us now, or

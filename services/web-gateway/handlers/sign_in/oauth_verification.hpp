@@ -1,7 +1,7 @@
 // Verifies who a browser's user is when the browser comes back from Google, Telegram or Stepik.
 //
 // The browser's cookie holds a random token for each tab that is at a provider. The state (which must come back), the
-// nonce (which must be in the token) and the PKCE verifier (which only we know until then) are HMACs of that token
+// nonce (which the token repeats) and the PKCE verifier (which only we know until then) are HMACs of that token
 // under our key.
 #pragma once
 
