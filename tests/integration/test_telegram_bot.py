@@ -197,7 +197,7 @@ def test_formatted_questions_reach_support(world):
     phone = Phone(world, world.control("POST", "/telegram/users", {"first_name": "Zoe", "language_code": "en"})["user"])
     paragraph = {"type": "paragraph", "text": ["Where is ", {"type": "bold", "text": "my video"}, "?"]}
     checklist = {"title": "Please", "tasks": [{"id": 1, "text": "unlock it"}]}
-    phone.press(phone.ask("/help"), "ask_")
+    phone.press(phone.ask("/help"), "ask")
     phone.wait_for_message("Send your question")
     for content, text in (
         ({"rich_message": {"blocks": [paragraph]}}, "Where is my video?"),
