@@ -686,10 +686,10 @@ TEST_CASE("a form that names no terms orders nothing, and the buyer is asked to 
     const auto path = "/shop/" + base::to_string(shop.product);
     const auto page = shop.get_page(path);
     testkit::fake_gateway::fields form;
-    for (const auto* name : {"nonce", "payment_method", "email", GENERATE("terms_version", "unlock_mode")})
+    for (const auto* name : {"nonce", "payment_method", "email", "unlock_mode"})
         form.emplace_back(name, shop.form_field_value(page, name));
     const auto review = shop.gateway.post(shop.anna, path + "/order", form).text;
-    CHECK(page_contains(review, "The seller has changed"));
+    CHECK(page_contains(review, "The seller has changed this offer."));
     CHECK(shop.query_value("select count(*) from billing.orders") == "0");
     CHECK(shop.submit_checkout(review).starts_with("/purchases/"));
 }

@@ -193,7 +193,8 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
     // Absent if the buyer has clicked "Apply" for a promo code, and not "Buy".
     const auto option = form.text_if_sent("payment_method");
     const auto nonce = option ? form.text("nonce") : form.text_or("nonce", "");
-    const auto shown_unlock_mode = form.text_or("unlock_mode", "");
+    // A tip's page and a live stream's card name no unlock mode, so their buyers have not relied on one.
+    const auto shown_unlock_mode = form.text_if_sent("unlock_mode");
     auto checkout = read_checkout_form(form);
     form.reject_unread_fields();
     if (!option) // redirect, so that the back button and a reload show the discount again
@@ -226,7 +227,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
             if (placed.refusal)
                 return;
             // The exception rolls the order back.
-            if (shown_unlock_mode != base::name_of(placed.order.unlock_mode))
+            if (shown_unlock_mode && *shown_unlock_mode != base::name_of(placed.order.unlock_mode))
                 throw validation_error("unlock_mode",
                     texts::msg(
                         "The seller has changed how videos unlock. Review the new terms before you buy."));
