@@ -29,6 +29,8 @@ def test_holder_finds_and_shares_the_certificate(school):
         "the name is missing",
         lambda: world.sql("select 1 from rewards.certificates where user_id = %s", nameless["id"]),
     )
+    enrolled = "select from learning.v_enrollments where stepik_user_id = %s"
+    eventually(60, "the student without passes is known", lambda: world.sql(enrolled, learner["user"]))
     for student, wanted in (
         (holder, ["/certificates/" + code]),
         (nameless, ["/certificates"]),
