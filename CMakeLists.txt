@@ -45,6 +45,7 @@ add_link_options(-fuse-ld=mold -Wl,--as-needed)
 
 if(NOT CMAKE_BUILD_TYPE)
   add_compile_options(-Og) # It compiles as fast as -O0, because it emits a quarter of the functions.
+  add_compile_options(-Wno-maybe-uninitialized) # At this level it suspects the destructors of standard containers.
   add_compile_definitions(_GLIBCXX_ASSERTIONS) # Any optimisation would turn them off.
   if(memory_mb GREATER 7000)
     add_compile_options(--param=ggc-min-heapsize=1500000) # The compiler collects no garbage below 1.5 GB.
