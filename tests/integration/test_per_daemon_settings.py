@@ -159,8 +159,7 @@ def test_an_old_file_with_all_modules_becomes_short_and_keeps_its_values(setting
     assert re.findall(r"^#?(\w+)=", done.stdout, re.M)[:7] == FIRST_SETTINGS
     written = dict(re.findall(r"^(\w+)=(.*)", done.stdout, re.M))
     assert (own if form else values).items() <= written.items()  # compose.yaml sets the ports
-    (warning,) = done.stderr.splitlines()
-    assert warning.endswith(": DEVICES_PER_TICKET, MAX_BROWSER_STREAMS")
+    assert not done.stderr
 
 
 def test_the_file_for_kubernetes_begins_with_the_same_settings():

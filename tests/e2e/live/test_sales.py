@@ -218,7 +218,9 @@ def test_discount_is_created_once_and_billing_enforces_it(sale, anna, boris):
         world.sql(f"update billing.promo_codes set {end} where product_id = %s", sale.product)
         page = boris.get(sale.page)
         assert re.search(r"data-price>1\s500\s₽", page) and discount["code"] not in page, end
-        assert_refused(" 422 ", post_order, sale.world, boris, sale.product, "yookassa RUB 100500", code=discount["code"])
+        assert_refused(
+            " 422 ", post_order, sale.world, boris, sale.product, "yookassa RUB 100500", code=discount["code"]
+        )
     assert "Скидка закончилась" in sale.seller.get(f"/admin/events/{sale.id}/live")
 
 
@@ -260,7 +262,9 @@ def test_discounts_need_the_rights_of_promo_codes(sale):
 def test_only_tips_take_an_amount_of_the_buyers_choice(sale, boris):
     """Only tips accept a custom amount, and they are not a regular product."""
     world = sale.world
-    assert_refused("Цена изменилась", post_order, sale.world, boris, sale.product, "yookassa RUB 100", amount="1", currency="RUB")
+    assert_refused(
+        "Цена изменилась", post_order, sale.world, boris, sale.product, "yookassa RUB 100", amount="1", currency="RUB"
+    )
     assert 'yookassa RUB 100"' not in boris.get(f"/shop/{sale.product}?amount=1&currency=RUB")
     box_office.add_promo_code(sale.school, "LIVEHALF", "50")
     for payment_method, more in (
@@ -271,7 +275,9 @@ def test_only_tips_take_an_amount_of_the_buyers_choice(sale, boris):
         ("yookassa RUB 80000000", {}),
         ("transfer RUB 100000001", {}),
     ):
-        assert_refused(" 422 ", post_order, sale.world, boris, sale.item, payment_method, amount="300", currency="RUB", **more)
+        assert_refused(
+            " 422 ", post_order, sale.world, boris, sale.item, payment_method, amount="300", currency="RUB", **more
+        )
     world.gateway("POST", "/v1/orders", {"product_id": sale.item, "email": boris.email}, expect=(404,))
     assert not world.sql("select 1 from billing.orders where product_id = %s", sale.item)
     for listing in (
